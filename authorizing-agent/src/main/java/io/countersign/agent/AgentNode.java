@@ -1,5 +1,8 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.internal.node.ContentReceiver;
+import java.util.Optional;
+import io.countersign.protocol.wire.TransferProtocol;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -60,6 +63,7 @@ public final class AgentNode {
   private final RecordTaker records;
   private final Map<String, ActorRef<AgentActor.Message>> agents = new LinkedHashMap<>();
   private final HeadSpeaker speaker;
+  private final ContentReceiver largeContent;
   private HeadWitness heads;
 
   /** The node's messages. Only {@link FromWire} comes from the network. */
@@ -104,6 +108,7 @@ public final class AgentNode {
     this.setup = setup;
     this.hosted = hosted;
     this.endpoint = endpoint;
+    this.largeContent = new ContentReceiver(endpoint::send);
     int most = Math.max(1, hosted.size()) * setup.limits().pendingPerAgent();
     // Pending approvals and notices are both bounded, so even a slow disk cannot fill this queue.
     this.log = GroupCommitter.start(setup.log(), most + NoticeLog.MAX_PENDING);
@@ -192,15 +197,26 @@ public final class AgentNode {
 
   private Behavior<Message> onWire(FromWire wire) {
     logDropped();
+    largeContent.expire(NodeClock.monotonic(setup.clock()));
     boolean forwarded = false;
+    Runnable release = wire.release();
     try {
       EnvelopeOpener.Opened opened = endpoint.open(wire.sealed());
+      if (opened.message() instanceof TransferProtocol transfer) {
+        Optional<ContentReceiver.Delivery> whole =
+            largeContent.take(opened.from(), transfer, NodeClock.monotonic(setup.clock()));
+        if (whole.isEmpty()) {
+          return Behaviors.same();
+        }
+        opened = new EnvelopeOpener.Opened(opened.from(), whole.get().message());
+        release = both(wire.release(), whole.get().release());
+      }
       if (opened.message() instanceof AgentProtocol.AskApproval ask) {
-        forwarded = forward(opened.from(), ask, List.of(), wire.release());
+        forwarded = forward(opened.from(), ask, List.of(), release);
         return forwarded ? Behaviors.same() : onAskWithoutCard(opened.from(), ask);
       }
       if (opened.message() instanceof AgentProtocol.AskChainedApproval next) {
-        forwarded = forward(opened.from(), next.ask(), next.chain(), wire.release());
+        forwarded = forward(opened.from(), next.ask(), next.chain(), release);
         return forwarded ? Behaviors.same() : onAskWithoutCard(opened.from(), next.ask());
       }
       if (opened.message() instanceof AgentProtocol.AgentProbe probe) {
@@ -219,9 +235,16 @@ public final class AgentNode {
       return Behaviors.same();
     } finally {
       if (!forwarded) {
-        wire.release().run();
+        release.run();
       }
     }
+  }
+
+  private static Runnable both(Runnable first, Runnable second) {
+    return () -> {
+      first.run();
+      second.run();
+    };
   }
 
   private void logDropped() {

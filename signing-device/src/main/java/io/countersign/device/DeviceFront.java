@@ -1,5 +1,7 @@
 package io.countersign.device;
 
+import io.countersign.protocol.internal.node.ContentReceiver;
+import io.countersign.protocol.wire.TransferProtocol;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
@@ -38,6 +40,7 @@ import java.util.Set;
  *   FromNet       valid                     queue it; pass the next request to the core
  *   FromNet       total or sender quota hit refuse as busy
  *   FromNet       sender locked out         refuse as busy; probes are still answered
+ *   FromNet       piece of a large CRL      keep it, and confirm it
  *   FromNet       cannot be opened          report it to the core as unreadable
  *   FromNet       next configuration record pass it on, unless one is pending or sender is locked out
  *   RecordJudged                            accept another; an invalid one counts against its sender
@@ -66,6 +69,7 @@ final class DeviceFront {
   private final LockOutTracker lockOuts;
   private final FairQueue<CoreMessage.Asked> waiting = new FairQueue<>();
   private final SenderQuota places;
+  private final ContentReceiver largeContent;
   private int withCore;
   private boolean recordWithCore;
 
@@ -102,6 +106,7 @@ final class DeviceFront {
     lockOuts.restore(setup.log().lockOuts().senders(), setup.clock().instant(), monotonic());
     this.core = core;
     this.endpoint = endpoint;
+    this.largeContent = new ContentReceiver((to, reply) -> endpoint.send(to, reply, Subject.NONE));
   }
 
   /**
@@ -165,12 +170,17 @@ final class DeviceFront {
     Instant now = setup.clock().instant();
     inbound.release(net.sealed());
     noteDropped(now);
+    largeContent.expire(monotonic());
     try {
       EnvelopeOpener.Opened opened = endpoint.open(net.sealed());
       if (opened.message() instanceof DeviceProtocol.NextRecord next) {
         forwardRecord(opened.from(), next);
       } else if (opened.message() instanceof DeviceProtocol message) {
         forward(opened.from(), message, InboundBudget.cost(net.sealed()), now);
+      } else if (opened.message() instanceof TransferProtocol transfer) {
+        largeContent
+            .take(opened.from(), transfer, monotonic())
+            .ifPresent(whole -> forward(opened.from(), whole, net.sealed(), now));
       } else {
         unreadable("wire:type", "an agent's message from " + opened.from(), now);
       }
@@ -211,6 +221,16 @@ final class DeviceFront {
               + setup.limits().octetsInWork()
               + " bytes were already queued",
           now);
+    }
+  }
+
+  private void forward(
+      String from, ContentReceiver.Delivery whole, SealedEnvelope sealed, Instant now) {
+    whole.release().run(); // From here on, the sender's quota bounds it.
+    if (whole.message() instanceof DeviceProtocol message) {
+      forward(from, message, InboundBudget.cost(sealed) + whole.contentBytes(), now);
+    } else {
+      unreadable("wire:type", "an agent's message from " + from, now);
     }
   }
 

@@ -1,5 +1,11 @@
 package io.countersign.coordinator.http;
 
+import io.countersign.protocol.evidence.ContentKind;
+import akka.actor.typed.DispatcherSelector;
+import java.time.Duration;
+import io.countersign.protocol.internal.policy.LargeContent;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.evidence.SignedRequest;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.HttpEntity;
@@ -22,6 +28,15 @@ final class BodyReader {
   /** Larger bodies are parsed and checked off the transport's thread. */
   private static final int SHORT_BYTES = 16 * 1024;
 
+  /** What the largest CRL adds to the limit of a submission, in base64. */
+  private static final long CRL_BYTES = (LargeContent.MAX_BYTES + 2L) / 3 * 4;
+
+  private static final Duration CRL_TIME = Duration.ofSeconds(60);
+
+  /** Submissions over the ordinary limit that may arrive at once, each from another requester. */
+  private static final int CRL_UPLOADS = 2;
+
+  private final UploadSlots crlSlots = new UploadSlots(CRL_UPLOADS);
   private final ActorSystem<?> system;
   private final HttpSetup.Limits limits;
   private final UploadSlots slots;
@@ -63,7 +78,50 @@ final class BodyReader {
    */
   <T> CompletionStage<T> read(HttpRequest request, Optional<String> card, Class<T> form) {
     requireJson(request);
+    if (form.equals(SubmitBody.class) && mayBeLargeCrl(request)) {
+      return largeCrl(request).thenApply(form::cast);
+    }
     return whole(request, card).thenApply(body -> parsed(body, form));
+  }
+
+  /** Returns true if the declared length is too much for anything but a CRL, and a key signs CRLs. */
+  private boolean mayBeLargeCrl(HttpRequest request) {
+    long length = request.entity().getContentLengthOption().orElse(0);
+    return length > limits.bodyOctets()
+        && length <= limits.bodyOctets() + CRL_BYTES
+        && signsCrls();
+  }
+
+  private boolean signsCrls() {
+    return ring.keys().stream()
+        .anyMatch(key -> key.record().purposes().contains(ContentKind.CRL.purpose()));
+  }
+
+  private CompletionStage<SubmitBody> largeCrl(HttpRequest request) {
+    long most = limits.bodyOctets() + CRL_BYTES;
+    Runnable free = crlSlots.forRequester(ClientIdentity.name(request, ring), 1);
+    return request
+        .entity()
+        .withSizeLimit(most)
+        .toStrict(CRL_TIME.toMillis(), most, system)
+        .thenApplyAsync(
+            body -> requireCrl(parsed(body, SubmitBody.class), body.getData().length()),
+            system.dispatchers().lookup(DispatcherSelector.blocking()))
+        .whenComplete((body, failure) -> free.run());
+  }
+
+  /** Requires that only a CRL takes the body over the ordinary limit. */
+  private SubmitBody requireCrl(SubmitBody body, long length) {
+    long content = body.content().map(Octets::length).orElse(0);
+    try {
+      if (length - content / 3 * 4 <= limits.bodyOctets()
+          && LargeContent.applies(SignedRequest.again(body.request()).purpose(), content)) {
+        return body;
+      }
+    } catch (EvidenceException e) {
+      throw Problem.refused(e, Optional.empty());
+    }
+    throw tooLarge();
   }
 
   /** Discards the body of an operation that takes none. */
@@ -72,7 +130,7 @@ final class BodyReader {
   }
 
   Problem tooLarge() {
-    return Problem.tooLarge("the body is over " + limits.bodyOctets() + " bytes");
+    return Problem.tooLarge("the body is over " + limits.bodyOctets() + " bytes" + (signsCrls() ? "; only a request for a CRL of up to 8 MiB may have more, if it states its Content-Length" : ""));
   }
 
   Problem tooSlow() {

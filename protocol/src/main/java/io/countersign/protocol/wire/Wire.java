@@ -24,7 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The CBOR codec for message payloads, with an allow-list of types. */
 public final class Wire {
   /**
-   * Maximum size of a document enclosed in its request, in bytes. Larger ones are signed by digest.
+   * Maximum size of a document enclosed in its request, in bytes. Larger ones are signed by digest,
+   * except for CRLs, which travel by {@link TransferProtocol}.
    */
   public static final int MAX_CONTENT = 1024 * 1024;
 
@@ -69,6 +70,7 @@ public final class Wire {
     register(DeviceProtocol.class);
     register(AgentProtocol.class);
     register(ServerProtocol.class);
+    register(TransferProtocol.class);
   }
 
   private Wire() {}

@@ -1,4 +1,4 @@
 package io.countersign.protocol.wire;
 
-/** The payload of a {@link SealedEnvelope}: a message of one of the three protocols. */
-public sealed interface WireMessage permits DeviceProtocol, AgentProtocol, ServerProtocol {}
+/** The payload of a {@link SealedEnvelope}: a message of one of the four protocols. */
+public sealed interface WireMessage permits DeviceProtocol, AgentProtocol, ServerProtocol, TransferProtocol {}

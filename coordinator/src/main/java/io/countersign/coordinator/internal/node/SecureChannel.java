@@ -1,5 +1,11 @@
 package io.countersign.coordinator.internal.node;
 
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.internal.node.ContentSender;
+import java.time.Duration;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.SealedEnvelopeSerializer;
+import io.countersign.protocol.wire.TransferProtocol;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -63,6 +69,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   private final Clock clock;
   private final Ring ring;
   private final NodeEndpoint endpoint;
+  private final ContentSender largeContent = new ContentSender(this::transmit);
   private final InboundBudget intake;
   private final ActorRef<Notice> parent;
 
@@ -112,7 +119,13 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
         int version = Opening.claimedIn(message.envelope()).formatVersion();
         versions.announced(opened.from(), version, NodeClock.monotonic(clock));
       }
-      parent.tell(new Arrived(opened.from(), opened.message()));
+      if (opened.message() instanceof TransferProtocol.ContentReceived reply) {
+        largeContent.received(opened.from(), reply, NodeClock.monotonic(clock));
+      } else if (opened.message() instanceof TransferProtocol) {
+        throw new WireException("wire:type", opened.from() + " sent content to a coordinator");
+      } else {
+        parent.tell(new Arrived(opened.from(), opened.message()));
+      }
     } catch (WireException e) {
       parent.tell(new Unreadable(e.check(), String.valueOf(e.getMessage())));
     }
@@ -137,14 +150,33 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
 
   private Behavior<Message> onSend(Send message) {
 
-    Optional<Ring.Party> server = ring.messageServerOf(message.to());
-    if (server.isPresent() && message.message() instanceof DeviceProtocol toDevice) {
-      SealedEnvelope sealed = endpoint.seal(message.to(), toDevice);
-      endpoint.send(server.get().name(), ServerProtocol.Pass.of(toDevice, sealed));
+    Duration now = NodeClock.monotonic(clock);
+    if (!ContentSender.isLarge(message.message())) {
+      transmit(message.to(), message.message());
+    } else if (versions.reads(message.to(), AccessPolicy.RECORD_VERSION)) {
+      largeContent.send(message.to(), message.message(), now);
     } else {
-      endpoint.send(message.to(), message.message());
+      getContext()
+          .getLog()
+          .warn("{} is not sent a CRL over 1 MiB: it is down, or needs an upgrade", message.to());
     }
+    largeContent.tick(now); // Probes pass here twice a second.
     return this;
+  }
+
+  private void transmit(String to, WireMessage message) {
+    Optional<Ring.Party> server = ring.messageServerOf(to);
+    if (server.isPresent() && message instanceof DeviceProtocol toDevice) {
+      SealedEnvelope sealed = endpoint.seal(to, toDevice);
+      endpoint.send(server.get().name(), ServerProtocol.Pass.of(toDevice, sealed));
+    } else if (server.isPresent() && message instanceof TransferProtocol) {
+      byte[] sealed = new SealedEnvelopeSerializer().toBinary(endpoint.seal(to, message));
+      endpoint.send(
+          server.get().name(),
+          new ServerProtocol.Pass(Octets.EMPTY, 0, ServerProtocol.Urgency.NEW, Octets.of(sealed)));
+    } else {
+      endpoint.send(to, message);
+    }
   }
 
   private Behavior<Message> onStop() {

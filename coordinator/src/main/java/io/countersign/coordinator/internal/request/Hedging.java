@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.request;
 
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Wire;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.health.LatencyEstimator;
 import java.time.Duration;
@@ -60,15 +62,20 @@ final class Hedging {
     Pending asked = before.waiting().get(device);
     boolean waited =
         after.getClass().equals(before.getClass()) && after.waiting().containsKey(device);
-    if (asked != null && !step.isIdle() && !waited) {
+    if (asked != null && !step.isIdle() && !waited && isUsual(step)) {
       step.saw(seen(step, before, device, asked, /* late= */ false));
     }
+  }
+
+  /** Returns false for a CRL that is sent in pieces, to which the usual latencies do not apply. */
+  private static boolean isUsual(TransitionBuilder step) {
+    return step.resolved().content().map(Octets::length).orElse(0) <= Wire.MAX_CONTENT;
   }
 
   /** Returns the only signer still awaited, if the request may hedge against it. */
   private static Optional<Map.Entry<Integer, Pending>> last(TransitionBuilder step) {
     Phase phase = step.progress().phase();
-    boolean may = !(phase instanceof Phase.Proving) && step.progress().failures() == 0;
+    boolean may = !(phase instanceof Phase.Proving) && step.progress().failures() == 0 && isUsual(step);
     return may && phase.waiting().size() == 1
         ? phase.waiting().entrySet().stream().findFirst()
         : Optional.empty();

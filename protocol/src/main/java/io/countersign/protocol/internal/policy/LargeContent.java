@@ -15,6 +15,9 @@ public final class LargeContent {
   /** Maximum size of a CRL that is enclosed in its request, in bytes. */
   public static final int MAX_BYTES = 8 * 1024 * 1024;
 
+  /** The digest of the content that parsed last. A node's agents are all asked about the same. */
+  private static String lastParsed = "";
+
   private LargeContent() {}
 
   /** Returns the most bytes that a request of this purpose may enclose. */
@@ -40,8 +43,15 @@ public final class LargeContent {
           "the content (%d bytes) is not the document of the request (%d bytes, digest %s)"
               .formatted(content.length(), request.size(), request.digest()));
     }
+    return parse(request.digest(), content);
+  }
+
+  private static synchronized Optional<String> parse(String digest, Octets content) {
     try {
-      TbsCrl.of(content).forEachEntry(entry -> {});
+      if (!digest.equals(lastParsed)) {
+        TbsCrl.of(content).forEachEntry(entry -> {});
+        lastParsed = digest;
+      }
       return Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.of(
