@@ -1,5 +1,6 @@
 package io.countersign.deploy.fuzz;
 
+import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.agent.AgentOnBench;
 import io.countersign.coordinator.RequestOnBench;
 import io.countersign.coordinator.RequestOnBench.Sent;
@@ -164,7 +165,7 @@ final class Messages implements Entry {
     }
     for (String party : List.of("device-1", "device-2", "device-3", "agents-1", "agents-2")) {
       if (party.startsWith("device") == message instanceof DeviceProtocol
-          && !(message instanceof ServerProtocol)) {
+          && !(message instanceof ServerProtocol || message instanceof TransferProtocol)) {
         moment.copy().coordinator().hear(party, message, Scene.NOW);
       }
     }

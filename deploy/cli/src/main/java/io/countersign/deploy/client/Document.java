@@ -1,5 +1,11 @@
 package io.countersign.deploy.client;
 
+import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
+import io.countersign.protocol.internal.policy.LargeContent;
+import java.io.PushbackInputStream;
+import java.io.SequenceInputStream;
+import io.countersign.protocol.internal.x509.TbsCrl;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -17,9 +23,11 @@ import java.util.Optional;
  *
  * @param size bytes, or {@link SigningRequest#SIZE_UNKNOWN}
  * @param digests by name of the hash function
- * @param content the bytes, if there are at most {@link Wire#MAX_CONTENT}
+ * @param content the bytes, if there are at most {@link Wire#MAX_CONTENT}, or if they are a
+ *     TBSCertList of at most {@link LargeContent#MAX_BYTES}
  */
 public record Document(long size, Map<String, Octets> digests, Optional<Octets> content) {
+  private static final int DER_SEQUENCE = 0x30;
 
   public Document {
     digests = Map.copyOf(digests);
@@ -46,8 +54,42 @@ public record Document(long size, Map<String, Octets> digests, Optional<Octets> 
    * @param hashes the names of the hash functions to compute
    */
   public static Document read(InputStream in, Collection<String> hashes) throws IOException {
-    DocumentDigests read = DocumentDigests.read(in, hashes);
-    return new Document(read.size(), read.digests(), read.content());
+    PushbackInputStream rest = new PushbackInputStream(in);
+    int first = rest.read();
+    if (first >= 0) {
+      rest.unread(first);
+    }
+    byte[] head = rest.readNBytes(first == DER_SEQUENCE ? LargeContent.MAX_BYTES : 0);
+    InputStream whole = new SequenceInputStream(new ByteArrayInputStream(head), unclosed(rest));
+    DocumentDigests read = DocumentDigests.read(whole, hashes);
+    return new Document(
+        read.size(),
+        read.digests(),
+        read.content().or(() -> read.size() == head.length ? crl(head) : Optional.empty()));
+  }
+
+  /** A {@link SequenceInputStream} closes each part at its end; this one is the caller's. */
+  private static InputStream unclosed(InputStream in) {
+    return new FilterInputStream(in) {
+      @Override
+      public void close() {}
+    };
+  }
+
+  private static Optional<Octets> crl(byte[] bytes) {
+    Octets content = Octets.of(bytes);
+    try {
+      TbsCrl.of(content).forEachEntry(entry -> {});
+      return Optional.of(content);
+    } catch (IllegalArgumentException other) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the document without its content if a request of that purpose cannot enclose it. */
+  Document forPurpose(String purpose) {
+    return new Document(
+        size, digests, content.filter(bytes -> bytes.length() <= LargeContent.limit(purpose)));
   }
 
   /** Returns the digest under the algorithm's hash function. */

@@ -42,6 +42,10 @@ public final class Requests {
       String mode,
       Duration validity,
       String purpose) {
+    public Wish {
+      document = document.forPurpose(purpose);
+    }
+
     /** Uses the purpose of the key that fits the document. */
     public Wish(
         Document document,
