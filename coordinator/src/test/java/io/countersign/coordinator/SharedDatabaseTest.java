@@ -3,15 +3,21 @@ package io.countersign.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.coordinator.internal.ca.CaDatabase;
+import io.countersign.coordinator.internal.ca.CaService;
+import io.countersign.coordinator.internal.ca.KeyChain;
 import io.countersign.coordinator.shared.Database;
 import io.countersign.coordinator.shared.Lease;
 import io.countersign.coordinator.shared.NotOurDatabase;
 import io.countersign.coordinator.shared.Postgres;
 import io.countersign.coordinator.shared.SharedJournal;
+import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.testing.TestCrls;
+import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -181,6 +187,65 @@ class SharedDatabaseTest {
                   successor.ask(to -> new CoordinatorCommand.FindIds(prefix, 9, to))))
           .isEqualTo(new CoordinatorCommand.Ids(List.of(request.id())));
     }
+  }
+
+  @Test
+  void theNextLifeHasTheCaDatabaseAndTheFormerCannotWriteToIt() throws Exception {
+    TestRing made = TestRing.of(2, 3, 2, 2);
+    TestPurposes.revise(made, made.ring(), false, "x509", "crl");
+    Ring.KeySet key = made.ring().key(TestRing.MAIN).orElseThrow();
+    Database first = postgres.database();
+    first.prepare(made.ring().name(), made.ring().genesis());
+    Database second = life(first, "second");
+    try (Lease former = new Lease(first, "c-1", "here:1");
+        Lease next = new Lease(second, "c-2", "here:2")) {
+      assertThat(former.take()).isTrue();
+      try (FakeNet net = new FakeNet(made);
+          TestCoordinator deposed =
+              TestCoordinator.standby(made, net, folder.resolve("1"), first)) {
+        deposed.system().tell(new CoordinatorCommand.Serve(new SharedJournal(first).requests()));
+        for (byte[] content :
+            List.of(
+                TestCrls.root(key.publicKey()),
+                TestCrls.leaf(10, key.publicKey(), "2090-01-01T00:00:00Z"),
+                TestCrls.crl(1),
+                TestCrls.crl(2, 10))) {
+          assertThat(signAsCa(made, deposed, content).state()).isEqualTo("signed");
+        }
+        new SharedJournal(first).documentCleaner(TestRing.COORDINATOR, made.ring()).run();
+        former.leave();
+        assertThat(takes(next)).isTrue();
+        CaService stale = CaService.get(deposed.system());
+        KeyChain chain = TestCoordinator.await(stale.lookUp(db -> db.chain(key))).orElseThrow();
+        assertThatThrownBy(() -> TestCoordinator.await(stale.importChain(key, chain, "operator")))
+            .hasMessageContaining("another coordinator answers");
+      }
+      assertThat(new SharedJournal(second).requests().open()).isEmpty();
+      try (FakeNet net = new FakeNet(made);
+          TestCoordinator successor =
+              TestCoordinator.standby(made, net, folder.resolve("2"), second)) {
+        successor.system().tell(new CoordinatorCommand.Serve(new SharedJournal(second).requests()));
+        CaService service = CaService.get(successor.system());
+
+        assertThat(signAsCa(made, successor, TestCrls.crl(3)).reason())
+            .contains("drops the revocation");
+        CaDatabase.Page page =
+            TestCoordinator.await(service.lookUp(db -> db.certificates(key, "", 1)));
+        assertThat(page.next()).contains("1");
+        page = TestCoordinator.await(service.lookUp(db -> db.certificates(key, "1", 1)));
+        assertThat(page.certificates()).extracting(c -> c.serial().intValue()).containsExactly(10);
+        assertThat(page.next()).isEmpty();
+      }
+    }
+  }
+
+  private static RequestView signAsCa(TestRing made, TestCoordinator coordinator, byte[] content) {
+    String purpose = ContentKind.of(content).purpose();
+    SignedRequest request =
+        TestPurposes.request(made, TestRing.MAIN, purpose, "tbs", content, Instant.now());
+    assertThat(coordinator.submit(request, content))
+        .isInstanceOf(CoordinatorCommand.Accepted.class);
+    return coordinator.found(request.id(), PATIENCE).view();
   }
 
   @Test

@@ -1,7 +1,5 @@
 package io.countersign.device;
 
-import io.countersign.protocol.internal.node.ContentReceiver;
-import io.countersign.protocol.wire.TransferProtocol;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
@@ -15,6 +13,7 @@ import io.countersign.device.internal.admission.LockOutTracker;
 import io.countersign.device.internal.admission.SenderQuota;
 import io.countersign.device.internal.core.Input;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.ContentReceiver;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.time.NodeClock;
@@ -24,6 +23,7 @@ import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.SealedEnvelope;
 import io.countersign.protocol.wire.ServerProtocol.Urgency;
 import io.countersign.protocol.wire.Subject;
+import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.protocol.wire.WireException;
 import java.time.Duration;
 import java.time.Instant;

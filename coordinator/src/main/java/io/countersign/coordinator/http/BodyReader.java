@@ -1,22 +1,22 @@
 package io.countersign.coordinator.http;
 
-import io.countersign.protocol.evidence.ContentKind;
-import akka.actor.typed.DispatcherSelector;
-import java.time.Duration;
-import io.countersign.protocol.internal.policy.LargeContent;
-import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.evidence.SignedRequest;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.MediaTypes;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.policy.LargeContent;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -84,12 +84,12 @@ final class BodyReader {
     return whole(request, card).thenApply(body -> parsed(body, form));
   }
 
-  /** Returns true if the declared length is too much for anything but a CRL, and a key signs CRLs. */
+  /**
+   * Returns true if the declared length is too much for anything but a CRL, and a key signs CRLs.
+   */
   private boolean mayBeLargeCrl(HttpRequest request) {
     long length = request.entity().getContentLengthOption().orElse(0);
-    return length > limits.bodyOctets()
-        && length <= limits.bodyOctets() + CRL_BYTES
-        && signsCrls();
+    return length > limits.bodyOctets() && length <= limits.bodyOctets() + CRL_BYTES && signsCrls();
   }
 
   private boolean signsCrls() {
@@ -130,7 +130,14 @@ final class BodyReader {
   }
 
   Problem tooLarge() {
-    return Problem.tooLarge("the body is over " + limits.bodyOctets() + " bytes" + (signsCrls() ? "; only a request for a CRL of up to 8 MiB may have more, if it states its Content-Length" : ""));
+    return Problem.tooLarge(
+        "the body is over "
+            + limits.bodyOctets()
+            + " bytes"
+            + (signsCrls()
+                ? "; only a request for a CRL of up to 8 MiB may have more, if it states its"
+                    + " Content-Length"
+                : ""));
   }
 
   Problem tooSlow() {

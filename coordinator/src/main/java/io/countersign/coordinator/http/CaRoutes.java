@@ -111,7 +111,7 @@ final class CaRoutes {
                 .orElseThrow(() -> absent(key, "certificate with serial " + serial)));
   }
 
-  private CompletionStage<HttpResponse> crl(Ring.KeySet key) {
+  CompletionStage<HttpResponse> crl(Ring.KeySet key) {
     return answer(
         database -> {
           CaDatabase.Crl crl = database.crl(key).orElseThrow(() -> absent(key, "CRL"));

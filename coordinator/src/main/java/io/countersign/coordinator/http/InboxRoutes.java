@@ -41,6 +41,7 @@ final class InboxRoutes {
   private final Asker asker;
   private final BodyReader bodies;
   private final AgentCalls calls;
+  private final CaRoutes authority;
 
   /** An {@link InboxView} with the approvals at the caller's devices, in a ring of version 3. */
   record ChainedView(
@@ -52,7 +53,9 @@ final class InboxRoutes {
   /** The answer of {@code GET /v1/challenge}. */
   record ChallengeView(String coordinator, String challenge) {}
 
-  InboxRoutes(HttpSetup setup, Asker asker, BodyReader bodies, AgentCalls calls) {
+  InboxRoutes(
+      HttpSetup setup, Asker asker, BodyReader bodies, AgentCalls calls, CaRoutes authority) {
+    this.authority = authority;
     this.setup = setup;
     this.asker = asker;
     this.bodies = bodies;
@@ -76,6 +79,7 @@ final class InboxRoutes {
     return concat(
         pathEnd(() -> onGet(() -> show(id, reader(request), Routes.waitOf(request, setup)))),
         path("content", () -> onGet(() -> content(id, reader(request)))),
+        path("crl", () -> onGet(() -> newestCrl(id, reader(request)))),
         path("approval", () -> onPost(() -> readDecision(request, card, id, Approval.TYPE))),
         path("dissent", () -> onPost(() -> readDecision(request, card, id, Dissent.TYPE))));
   }
@@ -101,6 +105,12 @@ final class InboxRoutes {
 
   private CompletionStage<HttpResponse> content(String id, String agent) {
     return found(id, agent, Duration.ZERO).thenApply(InboxRoutes::document);
+  }
+
+  /** Returns the newest CRL of a request's key, with which an approver compares the next one. */
+  private CompletionStage<HttpResponse> newestCrl(String id, String agent) {
+    return found(id, agent, Duration.ZERO)
+        .thenCompose(found -> authority.crl(setup.ring().key(found.view().key()).orElseThrow()));
   }
 
   private CompletionStage<HttpResponse> readDecision(

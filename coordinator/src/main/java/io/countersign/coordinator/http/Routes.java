@@ -112,9 +112,9 @@ final class Routes {
     EvidenceRoutes evidence = new EvidenceRoutes(setup.records(), disk);
     this.requests = new RequestRoutes(setup, asker, bodies, evidence);
     this.calls = new AgentCalls(setup, System::nanoTime);
-    this.inbox = new InboxRoutes(setup, asker, bodies, calls);
-    this.tokens = new TokenRoutes(setup, asker, bodies);
     this.authority = new CaRoutes(CaService.get(system), ring, bodies);
+    this.inbox = new InboxRoutes(setup, asker, bodies, calls, authority);
+    this.tokens = new TokenRoutes(setup, asker, bodies);
   }
 
   Route all() {

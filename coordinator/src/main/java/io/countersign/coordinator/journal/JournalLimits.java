@@ -4,7 +4,10 @@ package io.countersign.coordinator.journal;
 final class JournalLimits {
   static final int VERSION = 1;
 
-  /** Longest payload of a frame, in bytes: one atomic write, such as the largest CRL and its approvals. */
+  /**
+   * Longest payload of a frame, in bytes: one atomic write, such as the largest CRL and its
+   * approvals.
+   */
   static final int FRAME_BYTES = 10 * 1024 * 1024;
 
   /** Longest batch, in bytes. Recovery holds at most one batch in memory. */

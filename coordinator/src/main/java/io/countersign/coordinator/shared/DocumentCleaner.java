@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.internal.policy.SigningRule;
 import java.io.IOException;
 import java.sql.Connection;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * The task that removes documents from the shared journal once their requests have ended: it
  * rewrites the event {@code accepted/1} as {@code accepted/2}, which has no document. Signatures
  * and evidence are made from the other events. Records of the ring are kept, because a signed one
- * may have to be distributed again.
+ * may have to be distributed again, and so are batches and grants, which the evidence of their uses
+ * contains.
  *
  * <p>Older programs cannot read {@code accepted/2}. Each coordinator that can enters its name in
  * the table {@code countersign_reader}, and nothing is rewritten until all have. Thread: one run at
@@ -41,9 +43,6 @@ final class DocumentCleaner implements Runnable {
   private static final String WITH_DOCUMENT = "accepted/1";
   private static final String WITHOUT_DOCUMENT = "accepted/2";
   private static final int PAGE = 500;
-
-  /** Purposes whose content is part of the evidence of other requests. */
-  private static final Set<String> MANDATES = Set.of("batch", "grant");
 
   private final Database database;
   private final String coordinator;
@@ -202,7 +201,7 @@ final class DocumentCleaner implements Runnable {
         return Optional.empty();
       }
       SigningRequest request = SignedRequest.again(event.path("signedRequest").asText());
-      if (SigningRule.isRingRecord(request) || MANDATES.contains(request.purpose())) {
+      if (SigningRule.isRingRecord(request) || Mandate.isMandate(request)) {
         return Optional.empty();
       }
       event.remove("content");

@@ -10,14 +10,20 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.testing.TestCrls;
+import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.PublicKey;
+import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -105,6 +111,19 @@ class ApiDescriptionTest {
     calls.put("listTokens", () -> api.send("/v1/tokens", "", ""));
     calls.put("endToken", () -> api.send("/v1/tokens/ci/end", "{}", ""));
     calls.put("showRecord", () -> api.send("/v1/records/1", "", ""));
+    calls.put(
+        "listIssued",
+        () -> {
+          TestPurposes.revise(RING, RING.ring(), false, "document", "x509", "crl");
+          return signedAsCa("x509", TestCrls.root(key()), "certificates");
+        });
+    calls.put("showIssued", () -> api.send("/v1/keys/main/certificates/1", "", ""));
+    calls.put("showCrl", () -> signedAsCa("crl", TestCrls.crl(1, 5), "crl"));
+    calls.put("showCrlToAgent", () -> api.call(ADA, entry + "/crl", ""));
+    calls.put("showChain", () -> api.send("/v1/keys/main/chain", "", ""));
+    calls.put(
+        "importChain",
+        () -> api.send("/v1/keys/main/chain", api.send("/v1/keys/main/chain", "", "").body(), ""));
 
     Map<String, Operation> operations = operations();
     assertThat(calls.keySet()).containsExactlyInAnyOrderElementsOf(operations.keySet());
@@ -119,6 +138,25 @@ class ApiDescriptionTest {
     }
     assertValid("submit", body("submit"), api.body(request));
     assertValid("makeToken", body("makeToken"), newToken());
+  }
+
+  private static PublicKey key() {
+    return RING.ring().key(TestRing.MAIN).orElseThrow().publicKey();
+  }
+
+  /** Has the key sign a certificate or CRL, and then reads a part of its CA database. */
+  private static HttpResponse<String> signedAsCa(String purpose, byte[] content, String part)
+      throws Exception {
+    SignedRequest request =
+        TestPurposes.request(RING, TestRing.MAIN, purpose, "tbs", content, Instant.now());
+    Map<String, Object> body =
+        Map.of(
+            "request", request.jws().text(),
+            "content", Octets.of(content),
+            "approvals", List.of(api.approval(ADA, request), api.approval(BORIS, request)));
+    json(
+        api.send("/v1/requests?wait=30", new String(Json.write(body), StandardCharsets.UTF_8), ""));
+    return api.send("/v1/keys/main/" + part, "", "");
   }
 
   private static String newToken() {
@@ -138,6 +176,7 @@ class ApiDescriptionTest {
               .path()
               .replace("{id}", "0".repeat(64))
               .replace("{name}", "main")
+              .replace("{serial}", "1")
               .replace("{n}", "999");
 
       HttpResponse<String> response =
@@ -160,6 +199,7 @@ class ApiDescriptionTest {
               .path()
               .replace("{id}", "0".repeat(64))
               .replace("{name}", "none")
+              .replace("{serial}", "1")
               .replace("{n}", "999");
       HttpResponse<String> response =
           operation.method().equals("post")

@@ -1,6 +1,5 @@
 package io.countersign.deploy.fuzz;
 
-import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.agent.AgentOnBench;
 import io.countersign.coordinator.RequestOnBench;
 import io.countersign.coordinator.RequestOnBench.Sent;
@@ -17,6 +16,7 @@ import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.ServerProtocol;
+import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.protocol.wire.Wire;
 import io.countersign.protocol.wire.WireException;
 import io.countersign.protocol.wire.WireMessage;

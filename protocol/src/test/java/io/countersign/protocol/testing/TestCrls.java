@@ -1,24 +1,24 @@
 package io.countersign.protocol.testing;
 
+import io.countersign.protocol.internal.x509.Certificates;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.PublicKey;
+import java.time.Instant;
+import java.util.Date;
+import java.util.stream.LongStream;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1Object;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
-import io.countersign.protocol.internal.x509.Certificates;
-import java.util.Date;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.Extensions;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.stream.LongStream;
-import java.security.PublicKey;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x509.Time;
-import java.io.UncheckedIOException;
 import org.bouncycastle.asn1.x509.V2TBSCertListGenerator;
 import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
-import org.bouncycastle.asn1.x500.X500Name;
 
 /** The signing inputs of a certification authority, for SHA-256 with RSA. */
 public final class TestCrls {

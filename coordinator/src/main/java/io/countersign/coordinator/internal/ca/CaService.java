@@ -15,6 +15,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class CaService implements akka.actor.Extension {
   /** Bound on the content that waits for an admission check. */
   private static final int ADMITTING_BYTES = 2 * LargeContent.MAX_BYTES;
 
+  private final CaStorage storage;
   private final CaDatabase database;
   private final Executor writer;
   private final Executor reader;
@@ -66,7 +68,7 @@ public final class CaService implements akka.actor.Extension {
   }
 
   private CaService(ExtendedActorSystem system) {
-    CaStorage storage = storage(system.settings().config());
+    this.storage = storage(system.settings().config());
     this.database = new CaDatabase(storage, InstantSource.system());
     this.writer = system.dispatchers().lookup("countersign.ca-storage.writing-dispatcher");
     this.reader = system.dispatchers().lookup("countersign.ca-storage.reading-dispatcher");
@@ -81,6 +83,20 @@ public final class CaService implements akka.actor.Extension {
   /** Sets the audit log in which imports are recorded. */
   public void auditTo(GroupCommitter auditLog) {
     this.log = auditLog;
+  }
+
+  /**
+   * Moves the entries beside an embedded journal into the shared database. A coordinator that was
+   * given a database calls it whenever it starts to serve.
+   */
+  public void adopt(Path journal) {
+    persistently(db -> new FileCaStorage(journal).moveTo(storage), "moving " + journal, () -> true)
+        .thenAccept(
+            copied -> {
+              if (copied > 0) {
+                LOG.info("moved {} entries of the CA database to PostgreSQL", copied);
+              }
+            });
   }
 
   public <T> CompletionStage<T> lookUp(Work<T> work) {
@@ -110,7 +126,8 @@ public final class CaService implements akka.actor.Extension {
    */
   public CompletionStage<Optional<EvidenceException>> reserve(
       Object holder, SigningInput input, BooleanSupplier wanted) {
-    return persistently(db -> refusal(() -> db.reserve(holder, input)), input, wanted);
+    return persistently(
+        db -> refusal(() -> db.reserve(holder, input)), "request " + input.id(), wanted);
   }
 
   public void release(Object holder) {
@@ -130,7 +147,7 @@ public final class CaService implements akka.actor.Extension {
           db.record(input, signature);
           return signature;
         },
-        input,
+        "request " + input.id(),
         wanted);
   }
 
@@ -156,7 +173,7 @@ public final class CaService implements akka.actor.Extension {
   private void audit(Map<String, Object> body) throws IOException {
     GroupCommitter auditLog = log;
     if (auditLog == null) {
-      return;
+      throw new IOException("the coordinator has not opened its audit log yet");
     }
     try {
       auditLog
@@ -193,23 +210,22 @@ public final class CaService implements akka.actor.Extension {
   }
 
   /** Repeats work on the writing thread until it succeeds. Abandoned work never completes. */
-  private <T> CompletionStage<T> persistently(
-      Work<T> work, SigningInput input, BooleanSupplier wanted) {
+  private <T> CompletionStage<T> persistently(Work<T> work, String what, BooleanSupplier wanted) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    writer.execute(new Attempt<>(work, input.id(), wanted, result));
+    writer.execute(new Attempt<>(work, what, wanted, result));
     return result;
   }
 
   private final class Attempt<T> implements Runnable {
     private final Work<T> work;
-    private final Octets request;
+    private final String what;
     private final BooleanSupplier wanted;
     private final CompletableFuture<T> result;
     private boolean reported;
 
-    Attempt(Work<T> work, Octets request, BooleanSupplier wanted, CompletableFuture<T> result) {
+    Attempt(Work<T> work, String what, BooleanSupplier wanted, CompletableFuture<T> result) {
       this.work = work;
-      this.request = request;
+      this.what = what;
       this.wanted = wanted;
       this.result = result;
     }
@@ -222,8 +238,7 @@ public final class CaService implements akka.actor.Extension {
         }
       } catch (IOException e) {
         if (!reported) {
-          LOG.error(
-              "request {} waits until the CA database can be used: {}", request, e.toString());
+          LOG.error("{} waits until the CA database can be used: {}", what, e.toString());
         }
         reported = true;
         scheduler.scheduleOnce(RETRY, this, ExecutionContexts.fromExecutor(writer));

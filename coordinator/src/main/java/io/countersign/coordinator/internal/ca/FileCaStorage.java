@@ -8,16 +8,50 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Keeps one file for each value, in the directory {@code ca} beside the embedded journal. */
 final class FileCaStorage implements CaStorage {
   private final Path root;
 
   FileCaStorage(Config config) {
-    this.root = Path.of(config.getString("countersign.journal.dir")).resolve("ca");
+    this(Path.of(config.getString("countersign.journal.dir")));
+  }
+
+  FileCaStorage(Path journal) {
+    this.root = journal.resolve("ca");
+  }
+
+  /**
+   * Copies every value that another storage lacks, and then renames the directory to {@code
+   * ca.moved}. It can be repeated after a failure.
+   *
+   * @return the number of values copied
+   */
+  int moveTo(CaStorage target) throws IOException {
+    if (!Files.isDirectory(root)) {
+      return 0;
+    }
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(root)) {
+      // In reverse, a key's chain comes last, so clients do not build on an incomplete database.
+      files = all.filter(Files::isRegularFile).sorted(Comparator.reverseOrder()).toList();
+    }
+    int copied = 0;
+    for (Path file : files) {
+      String folder = root.relativize(file).getName(0).toString();
+      String name = String.valueOf(file.getFileName());
+      if (NAME.matcher(name).matches() && target.read(folder, name).isEmpty()) {
+        target.write(folder, name, Files.readAllBytes(file));
+        copied++;
+      }
+    }
+    DurableFiles.move(root, root.resolveSibling("ca.moved"));
+    return copied;
   }
 
   @Override

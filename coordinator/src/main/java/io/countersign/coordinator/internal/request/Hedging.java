@@ -1,9 +1,9 @@
 package io.countersign.coordinator.internal.request;
 
-import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.wire.Wire;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.health.LatencyEstimator;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Wire;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -75,7 +75,8 @@ final class Hedging {
   /** Returns the only signer still awaited, if the request may hedge against it. */
   private static Optional<Map.Entry<Integer, Pending>> last(TransitionBuilder step) {
     Phase phase = step.progress().phase();
-    boolean may = !(phase instanceof Phase.Proving) && step.progress().failures() == 0 && isUsual(step);
+    boolean may =
+        !(phase instanceof Phase.Proving) && step.progress().failures() == 0 && isUsual(step);
     return may && phase.waiting().size() == 1
         ? phase.waiting().entrySet().stream().findFirst()
         : Optional.empty();

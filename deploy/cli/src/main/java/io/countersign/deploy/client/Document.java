@@ -1,18 +1,18 @@
 package io.countersign.deploy.client;
 
-import java.io.ByteArrayInputStream;
-import java.io.FilterInputStream;
-import io.countersign.protocol.internal.policy.LargeContent;
-import java.io.PushbackInputStream;
-import java.io.SequenceInputStream;
-import io.countersign.protocol.internal.x509.TbsCrl;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.LargeContent;
+import io.countersign.protocol.internal.x509.TbsCrl;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.Wire;
+import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.io.SequenceInputStream;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;

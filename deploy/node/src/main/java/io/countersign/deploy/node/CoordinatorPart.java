@@ -19,6 +19,7 @@ import io.countersign.coordinator.EmbeddedDirectory;
 import io.countersign.coordinator.RequestDirectory;
 import io.countersign.coordinator.http.HttpApi;
 import io.countersign.coordinator.http.HttpSetup;
+import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.coordinator.journal.SyncedJournal;
@@ -206,6 +207,9 @@ final class CoordinatorPart implements NodePart {
     }
 
     private void serve(ActorRef<CoordinatorCommand> coordinator) {
+      if (database.isPresent()) {
+        CaService.get(system).adopt(config.journal());
+      }
       answers = HttpApi.serving(system, coordinator, http());
     }
 

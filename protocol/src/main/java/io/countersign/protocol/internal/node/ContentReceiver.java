@@ -1,19 +1,19 @@
 package io.countersign.protocol.internal.node;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.HashMap;
 import io.countersign.protocol.internal.policy.LargeContent;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.util.Optional;
 import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.protocol.wire.Wire;
 import io.countersign.protocol.wire.WireException;
 import io.countersign.protocol.wire.WireMessage;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's side of {@link TransferProtocol}. It holds one content for each of at most two senders:

@@ -1,17 +1,17 @@
 package io.countersign.protocol.internal.node;
 
-import java.util.ArrayDeque;
-import java.util.function.BiConsumer;
-import java.util.Deque;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.Map;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.util.Set;
 import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.protocol.wire.Wire;
 import io.countersign.protocol.wire.WireMessage;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * The coordinator's side of {@link TransferProtocol}. Each recipient gets one content at a time,

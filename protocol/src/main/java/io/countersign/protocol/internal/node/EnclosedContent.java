@@ -1,13 +1,13 @@
 package io.countersign.protocol.internal.node;
 
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
-import org.jspecify.annotations.Nullable;
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.util.Optional;
 import io.countersign.protocol.wire.Wire;
 import io.countersign.protocol.wire.WireException;
 import io.countersign.protocol.wire.WireMessage;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and replaces the document in the messages that carry one. */
 final class EnclosedContent {

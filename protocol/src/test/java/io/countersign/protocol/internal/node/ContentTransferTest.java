@@ -1,25 +1,26 @@
 package io.countersign.protocol.internal.node;
 
-import io.countersign.protocol.wire.AgentProtocol;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.Deque;
-import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.countersign.protocol.internal.policy.LargeContent;
-import java.util.List;
 import io.countersign.protocol.thresholdrsa.Octets;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Random;
-import org.junit.jupiter.api.Test;
+import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.TransferProtocol;
+import io.countersign.protocol.wire.TransferProtocol.ContentPiece;
+import io.countersign.protocol.wire.TransferProtocol.ContentReceived;
 import io.countersign.protocol.wire.Wire;
 import io.countersign.protocol.wire.WireException;
 import io.countersign.protocol.wire.WireMessage;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.countersign.protocol.wire.TransferProtocol.ContentPiece;
-import io.countersign.protocol.wire.TransferProtocol.ContentReceived;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a {@link ContentSender} and a {@link ContentReceiver} on a link that can lose messages. */
 class ContentTransferTest {
@@ -49,7 +50,8 @@ class ContentTransferTest {
   /** Delivers messages both ways, for at most this many round trips. */
   private void run(int rounds) {
     for (int round = 0; round < rounds; round++) {
-      assertThat(outward.stream().filter(m -> m instanceof ContentPiece p && p.bytes().length() > 0))
+      assertThat(
+              outward.stream().filter(m -> m instanceof ContentPiece p && p.bytes().length() > 0))
           .as("pieces under way")
           .hasSizeLessThan(2);
       while (!outward.isEmpty()) {
@@ -73,7 +75,10 @@ class ContentTransferTest {
 
   private boolean wasDelivered(WireMessage... messages) {
     // Not an assertion on the lists, whose failure would print megabytes.
-    return delivered.stream().map(ContentReceiver.Delivery::message).toList().equals(List.of(messages));
+    return delivered.stream()
+        .map(ContentReceiver.Delivery::message)
+        .toList()
+        .equals(List.of(messages));
   }
 
   @Test
@@ -149,7 +154,14 @@ class ContentTransferTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"8388609, 0", "1048576, 0", "-1, 0", "2000000, -1", "2000000, 1999999", "2000000, 2147483647"})
+  @CsvSource({
+    "8388609, 0",
+    "1048576, 0",
+    "-1, 0",
+    "2000000, -1",
+    "2000000, 1999999",
+    "2000000, 2147483647"
+  })
   void refusesAPieceOutOfBounds(int size, int offset) {
     ContentPiece piece = new ContentPiece(OTHER.sha256(), size, offset, Octets.ofHex("0000"));
 

@@ -1,17 +1,18 @@
 package io.countersign.protocol.internal.policy;
 
-import java.util.Arrays;
-import org.bouncycastle.asn1.BERTags;
-import java.util.List;
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.util.Optional;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.evidence.SigningRequest;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
-import io.countersign.protocol.testing.TestCrls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.testing.TestCrls;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.bouncycastle.asn1.BERTags;
+import org.junit.jupiter.api.Test;
 
 class LargeContentTest {
   private static final byte[] LARGE = TestCrls.large(1);

@@ -1,0 +1,177 @@
+package io.countersign.coordinator.http;
+
+import static io.countersign.coordinator.http.ApiFixture.json;
+import static io.countersign.protocol.testing.TestCrls.crl;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.testing.TestCrls;
+import io.countersign.protocol.testing.TestPurposes;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.WireMessage;
+import java.io.ByteArrayInputStream;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the CA database through the API, with a coordinator that really signs. */
+class CaApiTest {
+  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final String KEY = "/v1/keys/main";
+  private static final PublicKey PUBLIC = RING.ring().key(TestRing.MAIN).orElseThrow().publicKey();
+  private static final List<WireMessage> SENT = new CopyOnWriteArrayList<>();
+
+  @TempDir private static Path folder;
+  private static ApiFixture api;
+
+  @BeforeAll
+  static void start() throws Exception {
+    TestPurposes.revise(RING, RING.ring(), false, "x509", "crl");
+    api = new ApiFixture(RING, new byte[0], folder, "agents-1", "agents-2", "agents-3");
+    api.watch(SENT::add);
+    assertThat(api.send(KEY + "/chain", "", "").statusCode()).isEqualTo(404);
+    assertThat(approve(submit("x509", TestCrls.root(PUBLIC))).get("state").asText())
+        .isEqualTo("signed");
+  }
+
+  @AfterAll
+  static void end() throws Exception {
+    api.end();
+  }
+
+  private static SignedRequest request(String purpose, byte[] content) {
+    return TestPurposes.request(RING, TestRing.MAIN, purpose, "tbs", content, Instant.now());
+  }
+
+  private static HttpResponse<String> post(SignedRequest request, byte[] content) throws Exception {
+    Object body = Map.of("request", request.jws().text(), "content", Octets.of(content));
+    return api.send("/v1/requests", new String(Json.write(body), StandardCharsets.UTF_8), "");
+  }
+
+  private static SignedRequest submit(String purpose, byte[] content) throws Exception {
+    SignedRequest request = request(purpose, content);
+    assertThat(post(request, content).statusCode()).isEqualTo(202);
+    return request;
+  }
+
+  /** Approves at two devices, and returns the request once it has ended. */
+  private static JsonNode approve(SignedRequest request) throws Exception {
+    String id = request.id().hex();
+    for (String agent : List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2")) {
+      json(api.call(agent, "/v1/inbox/" + id + "/approval", api.approval(agent, request)));
+    }
+    return json(api.send("/v1/requests/" + id + "?wait=30", "", ""));
+  }
+
+  private static JsonNode get(String path) throws Exception {
+    return json(api.send(KEY + path, "", ""));
+  }
+
+  private static CertificateFactory x509() throws Exception {
+    return CertificateFactory.getInstance("X.509");
+  }
+
+  @Test
+  void listsTheRootAndTakesItAsTheChain() throws Exception {
+    JsonNode root = get("/certificates/1").get("certificate");
+
+    x509().generateCertificate(new ByteArrayInputStream(root.binaryValue())).verify(PUBLIC);
+    assertThat(get("/chain").at("/chain/0")).isEqualTo(root);
+    assertThat(get("/certificates?limit=1").at("/certificates/0/certificate")).isEqualTo(root);
+    assertThat(api.send(KEY + "/certificates/ff", "", "").statusCode()).isEqualTo(404);
+    assertThat(api.send(KEY + "/certificates/xyz", "", "").statusCode()).isEqualTo(400);
+    assertThat(api.send(KEY + "/certificates?limit=501", "", "").statusCode()).isEqualTo(400);
+    assertThat(api.send(KEY + "/certificates?after=../x", "", "").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void ofTwoWaitingRevocationsTheLaterIsRefusedBeforeAnyDeviceHearsOfIt() throws Exception {
+    SignedRequest first = submit("crl", crl(1, 10));
+    SignedRequest second = submit("crl", crl(2, 11));
+
+    assertThat(approve(first).get("state").asText()).isEqualTo("signed");
+    assertThat(approve(second).get("reason").asText()).startsWith("ca:crl-order");
+    assertThat(SENT)
+        .noneMatch(m -> m instanceof DeviceProtocol.Prepare p && p.request().equals(second.id()));
+    byte[] newest = get("/crl").get("crl").binaryValue();
+    X509CRL read = (X509CRL) x509().generateCRL(new ByteArrayInputStream(newest));
+    read.verify(PUBLIC);
+    assertThat(read.getTBSCertList()).isEqualTo(crl(1, 10));
+
+    HttpResponse<String> late = post(request("crl", crl(2, 11)), crl(2, 11));
+    assertThat(late.statusCode()).isEqualTo(422);
+    assertThat(late.body()).contains("ca:crl-order");
+    assertThat(post(second, crl(2, 11)).statusCode()).as("a known request").isEqualTo(200);
+  }
+
+  @Test
+  void anImportIsCheckedAndReplacesTheChain() throws Exception {
+    JsonNode root = get("/certificates/1").get("certificate");
+    String alone = "{\"chain\": [%s]}".formatted(root);
+
+    assertThat(api.send("/v1/keys/swa/chain", alone, "").body()).contains("ca:chain");
+    json(api.send(KEY + "/chain", "{\"chain\": [%s, %s]}".formatted(root, root), ""));
+    assertThat(get("/chain").get("chain")).hasSize(2);
+    json(api.send(KEY + "/chain", alone, ""));
+    assertThat(get("/chain").get("chain")).hasSize(1);
+    try (Stream<Path> files = Files.list(folder.resolve("log"))) {
+      StringBuilder log = new StringBuilder();
+      for (Path file : files.filter(f -> !f.endsWith("log.lock")).toList()) {
+        log.append(Files.readString(file));
+      }
+      assertThat(log.toString().lines()).filteredOn(l -> l.contains("chain-imported")).hasSize(2);
+    }
+  }
+
+  @Test
+  void theSignatureWaitsUntilItsCertificateIsStored() throws Exception {
+    String issued = Ring.serial((RSAPublicKey) PUBLIC) + "issued";
+    Path obstacle = Files.createDirectories(folder.resolve("ca/" + issued + "/7.new/obstacle"));
+    SignedRequest request = submit("x509", TestCrls.leaf(7, PUBLIC, "2090-01-01T00:00:00Z"));
+    FutureTask<JsonNode> ended = new FutureTask<>(() -> approve(request));
+    new Thread(ended).start();
+
+    assertThatThrownBy(() -> ended.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+    Files.delete(obstacle);
+    assertThat(ended.get(40, TimeUnit.SECONDS).get("state").asText()).isEqualTo("signed");
+    assertThat(get("/certificates/7").get("request").asText()).isEqualTo(request.id().hex());
+  }
+
+  @Test
+  void onlyACrlMayExceedTheLimitOfABody() throws Exception {
+    byte[] large = new byte[2 * 1024 * 1024];
+
+    assertThat(post(request("x509", large), large).statusCode()).isEqualTo(413);
+    assertThat(post(request("crl", large), large).body()).contains("must be a TBSCertList");
+  }
+
+  @Test
+  void aLargeCrlNeedsEveryNodeUpgraded() {
+    assertThat(ContentAdmission.tooOld(Map.of("amber", 3, "beryl", 3))).isEmpty();
+    assertThat(ContentAdmission.tooOld(Map.of("amber", 3, "beryl", 1)).orElseThrow())
+        .hasMessageContaining("newer release on beryl:");
+  }
+}
