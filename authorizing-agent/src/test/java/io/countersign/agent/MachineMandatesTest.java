@@ -1,0 +1,104 @@
+package io.countersign.agent;
+
+import static io.countersign.agent.Asking.AGENT;
+import static io.countersign.agent.Asking.NOW;
+import static io.countersign.agent.Asking.RING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.testing.TestMandates;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.wire.AgentProtocol.AskApproval;
+import io.countersign.protocol.wire.AgentProtocol.Declined;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class MachineMandatesTest {
+  private static final TestMandates MAKE = new TestMandates(RING, NOW);
+
+  private final Ring ring = RING.freshRing();
+  private ApprovalPolicy policy = AgentPolicy.AUTO;
+  private AgentMemory memory = AgentMemory.of(Map.of());
+
+  private static MachineRule rule(String names, int perHour, String... purposes) {
+    return new MachineRule(List.of(), List.of(), List.of(purposes), List.of(names), perHour);
+  }
+
+  private void rules(MachineRule... rules) {
+    AccessPolicy.Machine machine = new AccessPolicy.Machine(AGENT, List.of(rules), "");
+    new TestPeople(RING).take(ring, RingChange.of(ring).policy(access -> access.with(machine)));
+  }
+
+  private List<Effect> ask(Mandate mandate) {
+    AgentCore core = new AgentCore(ring, ring.agent(AGENT).orElseThrow(), policy, AgentLimits.DEFAULT);
+    AskApproval ask = Asking.ask(mandate.parent(), mandate.content().toByteArray());
+    Step step = core.step(memory, new Input.Asked(TestRing.COORDINATOR, ask, List.of(), NOW));
+    memory = step.memory();
+    return step.effects();
+  }
+
+  private Effect.SignWithCard approves(Mandate mandate) {
+    List<Effect> effects = ask(mandate);
+    assertThat(effects).singleElement().isInstanceOf(Effect.SignWithCard.class);
+    return (Effect.SignWithCard) effects.get(0);
+  }
+
+  private void declines(Mandate mandate, boolean lasting, String why) {
+    Declined declined = (Declined) ((Effect.Send) ask(mandate).get(1)).message();
+    assertThat(declined.refusal().detail()).contains(why);
+    assertThat(declined.lasting()).isEqualTo(lasting);
+  }
+
+  @Test
+  void withoutRulesOrPeopleItApprovesBoth() {
+    approves(MAKE.batch("a", "b"));
+    approves(MAKE.grant(3));
+  }
+
+  @Test
+  void everyEntryNeedsARule() {
+    rules(rule("*.jar", 0), rule("*.pom", 0));
+    approves(MAKE.batch("a.jar", "a.pom"));
+    declines(MAKE.batch("a.jar", "a.exe"), true, "the entry a.exe: rule 1 excludes");
+  }
+
+  @Test
+  void everyEntryCountsPerHourAndIsLogged() {
+    rules(rule("*.jar", 3), rule("*.pom", 1));
+    declines(MAKE.batch("a.pom", "b.pom"), true, "rule 2 allows 1 per hour, and this request covers 2");
+    Effect.SignWithCard sign = approves(MAKE.batch("a.jar", "b.jar", "a.pom"));
+    declines(MAKE.batch("c.jar", "d.jar"), false, "rule 1 allows 3 per hour; the next");
+    approves(MAKE.batch("c.jar"));
+
+    HourlyCount.Use counted = memory.counted().uses().get(sign.request());
+    LogEntry entry = ApprovalEntry.of(sign.approval(), "a.b.c", counted);
+    assertThat(counted.documents().values()).containsExactlyInAnyOrder(2, 1);
+    assertThat(ApprovalEntry.read(LogRecord.of(NOW, entry)).orElseThrow().use()).contains(counted);
+  }
+
+  @Test
+  void aGrantNeedsARuleThatNamesItAndCountsInFull() {
+    rules(rule("*", 0));
+    declines(MAKE.grant(1), true, "rule 1 excludes purpose grant");
+    rules(rule("*", 0, "grant", "jws"));
+    declines(MAKE.grant(1), true, "no rule allows a grant for purpose document");
+    rules(rule("*.jar", 0, "grant"), rule("*.exe", 5, "grant", "document"));
+    approves(MAKE.grant(4));
+    declines(MAKE.grant(2), false, "rule 2 allows 5 per hour");
+  }
+
+  @Test
+  void aCustomPolicyApprovesNeitherUnlessItSaysThatItKnowsThem() {
+    policy = request -> new ApprovalPolicy.Approve();
+    declines(MAKE.batch("a"), true, "single documents only");
+    declines(MAKE.grant(1), true, "single documents only");
+  }
+}
