@@ -66,6 +66,13 @@ class JudgeTest {
   }
 
   @Test
+  void refusesLogsWithAVoteUnderABatchOrGrant() {
+    drill.log("cobalt", "vote", Map.of("attempt", 1, "mandate", "a.b.c"));
+
+    assertThatThrownBy(drill::judge).hasMessageContaining("made under a batch or grant");
+  }
+
+  @Test
   void findsARequestThatWasAcceptedAndLost() throws Exception {
     without("answered");
     without("state");
