@@ -38,7 +38,8 @@ class MachineMandatesTest {
   }
 
   private List<Effect> ask(Mandate mandate) {
-    AgentCore core = new AgentCore(ring, ring.agent(AGENT).orElseThrow(), policy, AgentLimits.DEFAULT);
+    AgentCore core =
+        new AgentCore(ring, ring.agent(AGENT).orElseThrow(), policy, AgentLimits.DEFAULT);
     AskApproval ask = Asking.ask(mandate.parent(), mandate.content().toByteArray());
     Step step = core.step(memory, new Input.Asked(TestRing.COORDINATOR, ask, List.of(), NOW));
     memory = step.memory();
@@ -73,7 +74,8 @@ class MachineMandatesTest {
   @Test
   void everyEntryCountsPerHourAndIsLogged() {
     rules(rule("*.jar", 3), rule("*.pom", 1));
-    declines(MAKE.batch("a.pom", "b.pom"), true, "rule 2 allows 1 per hour, and this request covers 2");
+    declines(
+        MAKE.batch("a.pom", "b.pom"), true, "rule 2 allows 1 per hour, and this request covers 2");
     Effect.SignWithCard sign = approves(MAKE.batch("a.jar", "b.jar", "a.pom"));
     declines(MAKE.batch("c.jar", "d.jar"), false, "rule 1 allows 3 per hour; the next");
     approves(MAKE.batch("c.jar"));

@@ -66,7 +66,8 @@ class MandateDeviceTest {
   }
 
   private static PrepareUse use(Mandate mandate, SignedRequest use, int slot) {
-    return new PrepareUse(prepare(use, Bench.approvals(mandate.parent(), 1)), TestMandates.slot(mandate, slot));
+    return new PrepareUse(
+        prepare(use, Bench.approvals(mandate.parent(), 1)), TestMandates.slot(mandate, slot));
   }
 
   private static PrepareUse use(Mandate mandate, String name, int slot) {
@@ -74,7 +75,8 @@ class MandateDeviceTest {
   }
 
   private static PrepareUse use(Mandate mandate, String name, List<String> approvals) {
-    return new PrepareUse(prepare(MAKE.use(mandate, name).sign(), approvals), TestMandates.slot(mandate, 0));
+    return new PrepareUse(
+        prepare(MAKE.use(mandate, name).sign(), approvals), TestMandates.slot(mandate, 0));
   }
 
   private static Veto end(Mandate ended, Mandate named, String signer) {
@@ -85,9 +87,21 @@ class MandateDeviceTest {
 
   private Veto refusal(Mandate mandate, String person) {
     SignedRequest parent = mandate.parent();
-    Dissent dissent = new Dissent(1, parent.id().hex(), SELF, parent.request().digest(), person, Dissent.REFUSE, "enough", Bench.NOW.getEpochSecond());
+    Dissent dissent =
+        new Dissent(
+            1,
+            parent.id().hex(),
+            SELF,
+            parent.request().digest(),
+            person,
+            Dissent.REFUSE,
+            "enough",
+            Bench.NOW.getEpochSecond());
     String serial = ring.agent(person).orElseThrow().serial();
-    return new Veto(parent.id(), parent.jws().text(), SignedDissent.sign(dissent, serial, people.signer(person)).jws().text());
+    return new Veto(
+        parent.id(),
+        parent.jws().text(),
+        SignedDissent.sign(dissent, serial, people.signer(person)).jws().text());
   }
 
   private void rule(List<String> purposes, String names) {
@@ -111,7 +125,9 @@ class MandateDeviceTest {
   void neverSignsTheBatchOrGrantItself() {
     for (Mandate mandate : List.of(BATCH, GRANT)) {
       SignedRequest parent = mandate.parent();
-      Prepare itself = Bench.prepare(parent, attempt(parent).plan(), mandate.content(), Bench.approvals(parent, 1));
+      Prepare itself =
+          Bench.prepare(
+              parent, attempt(parent).plan(), mandate.content(), Bench.approvals(parent, 1));
       assertRefuses(device, itself, Code.NOT_AUTHORIZED, "request:purpose");
     }
   }
@@ -129,15 +145,28 @@ class MandateDeviceTest {
     TestMandates.Draft renamed = MAKE.use(BATCH, "c.jar");
     renamed.name = "a.jar";
     SignedRequest request = renamed.sign();
-    Prepare prepare = Bench.prepare(request, attempt(request).plan(), TestMandates.content("c.jar"), Bench.approvals(BATCH.parent(), 1));
-    assertRefuses(device, new PrepareUse(prepare, TestMandates.slot(BATCH, 0)), Code.BAD_REQUEST, "mandate:entry");
+    Prepare prepare =
+        Bench.prepare(
+            request,
+            attempt(request).plan(),
+            TestMandates.content("c.jar"),
+            Bench.approvals(BATCH.parent(), 1));
+    assertRefuses(
+        device,
+        new PrepareUse(prepare, TestMandates.slot(BATCH, 0)),
+        Code.BAD_REQUEST,
+        "mandate:entry");
   }
 
   @Test
   void refusesAnotherListThanTheApprovedOneAlsoWhenThatIsCached() {
     device.ask(use(BATCH, "a.jar", 0), Voted.class);
     Use other = new Use(BATCH.parent().jws().text(), MAKE.batch("c.jar", "b.exe").content(), 0);
-    assertRefuses(device, new PrepareUse(use(BATCH, "c.jar", 0).prepare(), other), Code.BAD_REQUEST, "request:digest");
+    assertRefuses(
+        device,
+        new PrepareUse(use(BATCH, "c.jar", 0).prepare(), other),
+        Code.BAD_REQUEST,
+        "request:digest");
   }
 
   @Test
@@ -154,7 +183,11 @@ class MandateDeviceTest {
 
   @Test
   void refusesARequestThatWasNotMadeUnderTheGrant() {
-    assertRefuses(device, use(GRANT, MAKE.use(MAKE.grant(1), "a.jar").sign(), 0), Code.BAD_REQUEST, "mandate:foreign");
+    assertRefuses(
+        device,
+        use(GRANT, MAKE.use(MAKE.grant(1), "a.jar").sign(), 0),
+        Code.BAD_REQUEST,
+        "mandate:foreign");
   }
 
   @Test
@@ -186,11 +219,16 @@ class MandateDeviceTest {
 
   @Test
   void aUseDoesNotOutliveTheApprovals() {
-    String brief = Bench.signed("agent-1-1", "agent-1-1", Bench.approvalOf("agent-1-1", GRANT.parent(), 1, Bench.NOW.getEpochSecond() + 60));
+    String brief =
+        Bench.signed(
+            "agent-1-1",
+            "agent-1-1",
+            Bench.approvalOf("agent-1-1", GRANT.parent(), 1, Bench.NOW.getEpochSecond() + 60));
     List<String> approvals = List.of(brief, Bench.approval("agent-1-2", GRANT.parent(), 1));
     device.ask(use(GRANT, "a.jar", approvals), Voted.class);
     device.now = Bench.NOW.plusSeconds(61);
-    assertRefuses(device, attempt(GRANT, "a.jar").signPartially(), Code.ATTEMPT_USED, "approval:expired");
+    assertRefuses(
+        device, attempt(GRANT, "a.jar").signPartially(), Code.ATTEMPT_USED, "approval:expired");
     assertRefuses(device, use(GRANT, "b.exe", approvals), Code.NOT_AUTHORIZED, "quorum");
   }
 
@@ -217,7 +255,8 @@ class MandateDeviceTest {
     AttemptLedger restored = ledger;
     for (int slot : used) {
       restored.requireSlot(Slot.of(GRANT, slot), MAKE.use(GRANT, "file-" + slot).request());
-      assertThatThrownBy(() -> restored.requireSlot(Slot.of(GRANT, slot), MAKE.use(GRANT, "other").request()))
+      assertThatThrownBy(
+              () -> restored.requireSlot(Slot.of(GRANT, slot), MAKE.use(GRANT, "other").request()))
           .hasMessageContaining("mandate:slot-used");
     }
   }
@@ -300,6 +339,7 @@ class MandateDeviceTest {
     device.ask(use(GRANT, "a.jar", 0), Voted.class);
     rule(List.of("document"), "*.jar");
     device.restart();
-    assertRefuses(device, attempt(GRANT, "a.jar").signPartially(), Code.ATTEMPT_USED, "approval:rule");
+    assertRefuses(
+        device, attempt(GRANT, "a.jar").signPartially(), Code.ATTEMPT_USED, "approval:rule");
   }
 }

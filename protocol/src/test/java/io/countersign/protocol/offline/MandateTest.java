@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The form of batches and grants, what fits them, and the evidence of a use. */
 class MandateTest {
   private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
-  private static final Instant AT = Instant.now();
+  private static final Instant AT = Instant.parse("2026-11-21T12:00:00Z");
   private static final TestMandates MAKE = new TestMandates(MADE, AT);
   private static final Mandate BATCH = MAKE.batch("a", "b");
   private static final Mandate GRANT = MAKE.grant(5);
@@ -40,7 +40,10 @@ class MandateTest {
 
   private static Batch single(String name, String purpose, String content) {
     Batch.Entry a = TestMandates.entry("a");
-    return Batch.of(List.of(new Batch.Entry(name, purpose, a.alg(), a.size(), a.digest(), TestMandates.content(content))));
+    return Batch.of(
+        List.of(
+            new Batch.Entry(
+                name, purpose, a.alg(), a.size(), a.digest(), TestMandates.content(content))));
   }
 
   private static void assertMisfit(Consumer<TestMandates.Draft> change, String check) {
@@ -54,9 +57,26 @@ class MandateTest {
     EvidenceFile own = TestEvidence.of(MADE, use, AT);
     List<EvidenceFile.Signer> signers =
         own.signers().stream()
-            .map(s -> new EvidenceFile.Signer(s.device(), approvals(approved, s.device()), s.vote(), s.y(), s.proof(), s.signature()))
+            .map(
+                s ->
+                    new EvidenceFile.Signer(
+                        s.device(),
+                        approvals(approved, s.device()),
+                        s.vote(),
+                        s.y(),
+                        s.proof(),
+                        s.signature()))
             .toList();
-    return new EvidenceFile(own.type(), own.v(), own.records(), own.request(), 1, own.mode(), own.row(), signers, own.log());
+    return new EvidenceFile(
+        own.type(),
+        own.v(),
+        own.records(),
+        own.request(),
+        1,
+        own.mode(),
+        own.row(),
+        signers,
+        own.log());
   }
 
   private static List<String> approvals(Mandate mandate, int device) {
@@ -71,17 +91,20 @@ class MandateTest {
 
   @Test
   void aBatchHasOneToAThousandEntries() {
-    List<Batch.Entry> most = IntStream.range(0, 1000).mapToObj(i -> TestMandates.entry("file-" + i)).toList();
+    List<Batch.Entry> most =
+        IntStream.range(0, 1000).mapToObj(i -> TestMandates.entry("file-" + i)).toList();
     assertThat(check(Batch.PURPOSE, Batch.of(most))).isEmpty();
     for (int size : List.of(0, 1001)) {
-      assertThatThrownBy(() -> Batch.of(Collections.nCopies(size, most.get(0)))).hasMessageContaining("1 to 1000");
+      assertThatThrownBy(() -> Batch.of(Collections.nCopies(size, most.get(0))))
+          .hasMessageContaining("1 to 1000");
     }
   }
 
   @Test
   void eachEntryIsCheckedAsARequest() {
     assertThat(check(Batch.PURPOSE, single("a", "document", "a"))).isEmpty();
-    assertThat(fault(Batch.PURPOSE, single("a", "document", "b"))).contains("entry 1: request:digest");
+    assertThat(fault(Batch.PURPOSE, single("a", "document", "b")))
+        .contains("entry 1: request:digest");
     assertThat(fault(Batch.PURPOSE, single("../a", "document", "a"))).contains("no '/'");
     assertThat(fault(Batch.PURPOSE, single("a", "x509", "a"))).contains("not for x509");
     assertThatThrownBy(() -> single("a", "x509", "")).hasMessageContaining("needs its content");
@@ -114,17 +137,21 @@ class MandateTest {
     assertMisfit(use -> use.purpose = "admin", "mandate:purpose");
     assertMisfit(use -> use.notBefore--, "mandate:validity");
     SignedRequest use = MAKE.use(GRANT, "a").sign();
-    assertThatThrownBy(() -> TestMandates.slot(GRANT, 0).check(use, MADE.ring(), AT.minusSeconds(121)))
+    assertThatThrownBy(
+            () -> TestMandates.slot(GRANT, 0).check(use, MADE.ring(), AT.minusSeconds(121)))
         .hasMessageStartingWith("mandate:not-yet");
   }
 
   @Test
   void evidenceShowsTheGrantAndWhoApprovedIt() {
-    EvidenceFile file = evidence(MAKE.use(GRANT, "a").sign(), GRANT).under(TestMandates.slot(GRANT, 2));
+    EvidenceFile file =
+        evidence(MAKE.use(GRANT, "a").sign(), GRANT).under(TestMandates.slot(GRANT, 2));
     EvidenceReport report = report(file);
     assertThat(file.v()).isEqualTo(2);
     assertThat(report.cover())
-        .contains(new EvidenceReport.Cover("grant", GRANT.parent().id().hex(), 3, 5, GRANT.notBefore(), GRANT.notAfter()));
+        .contains(
+            new EvidenceReport.Cover(
+                "grant", GRANT.parent().id().hex(), 3, 5, GRANT.notBefore(), GRANT.notAfter()));
     assertThat(report.findings().devices().get(0).approved()).contains("agent-1-1", "agent-1-2");
   }
 
@@ -134,15 +161,21 @@ class MandateTest {
     EvidenceFile bare = evidence(use, BATCH);
     assertThat(report(bare.under(TestMandates.slot(BATCH, 1))).cover()).isPresent();
     assertThatThrownBy(() -> report(bare)).hasMessageStartingWith("approval:request");
-    assertThatThrownBy(() -> report(bare.under(TestMandates.slot(BATCH, 0)))).hasMessageStartingWith("mandate:entry");
-    assertThatThrownBy(() -> report(evidence(use, GRANT).under(TestMandates.slot(BATCH, 1)))).hasMessageStartingWith("approval:request");
+    assertThatThrownBy(() -> report(bare.under(TestMandates.slot(BATCH, 0))))
+        .hasMessageStartingWith("mandate:entry");
+    assertThatThrownBy(() -> report(evidence(use, GRANT).under(TestMandates.slot(BATCH, 1))))
+        .hasMessageStartingWith("approval:request");
   }
 
   @Test
   void aDamagedMandateInEvidenceIsNamed() {
-    EvidenceFile f = evidence(MAKE.use(BATCH, "b").sign(), BATCH).under(TestMandates.slot(BATCH, 1));
-    for (String request : List.of(f.signedRequest(), f.request() + "x", f.request().replaceAll("~1$", "~01"))) {
-      EvidenceFile damaged = new EvidenceFile(f.type(), 2, f.records(), request, 1, f.mode(), f.row(), f.signers(), f.log());
+    EvidenceFile f =
+        evidence(MAKE.use(BATCH, "b").sign(), BATCH).under(TestMandates.slot(BATCH, 1));
+    for (String request :
+        List.of(f.signedRequest(), f.request() + "x", f.request().replaceAll("~1$", "~01"))) {
+      EvidenceFile damaged =
+          new EvidenceFile(
+              f.type(), 2, f.records(), request, 1, f.mode(), f.row(), f.signers(), f.log());
       assertThatThrownBy(() -> report(damaged)).hasMessageContaining("batch or grant is damaged");
     }
   }

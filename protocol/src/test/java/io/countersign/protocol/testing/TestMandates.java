@@ -15,8 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Batches and grants of a {@link TestRing}, valid for an hour, and requests under them. A document's
- * content is its name.
+ * Batches and grants of a {@link TestRing}, valid for an hour, and requests under them. A
+ * document's content is its name.
  */
 public record TestMandates(TestRing made, Instant now) {
   private static final String ALG = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256.label();
@@ -28,7 +28,8 @@ public record TestMandates(TestRing made, Instant now) {
   /** Returns an entry that gives its document by digest. */
   public static Batch.Entry entry(String name) {
     Octets content = content(name);
-    return new Batch.Entry(name, "document", ALG, content.length(), content.sha256().hex(), Octets.EMPTY);
+    return new Batch.Entry(
+        name, "document", ALG, content.length(), content.sha256().hex(), Octets.EMPTY);
   }
 
   public static Use slot(Mandate mandate, int slot) {
@@ -63,7 +64,8 @@ public record TestMandates(TestRing made, Instant now) {
 
   /** Returns a request under a mandate, for a test to change before it signs it. */
   public Draft use(Mandate mandate, String name) {
-    return new Draft(name, content(name), mandate.notAfter(), Mandate.nonce(mandate.parent().id(), 7));
+    return new Draft(
+        name, content(name), mandate.notAfter(), Mandate.nonce(mandate.parent().id(), 7));
   }
 
   /** The fields of a request. */
@@ -85,7 +87,20 @@ public record TestMandates(TestRing made, Instant now) {
     }
 
     public SigningRequest request() {
-      return new SigningRequest(SigningRequest.VERSION, key, purpose, ALG, "parallel", content.sha256().hex(), content.length(), name, SigningRequest.FORM_CONTENT, requester, notBefore, notAfter, nonce);
+      return new SigningRequest(
+          SigningRequest.VERSION,
+          key,
+          purpose,
+          ALG,
+          "parallel",
+          content.sha256().hex(),
+          content.length(),
+          name,
+          SigningRequest.FORM_CONTENT,
+          requester,
+          notBefore,
+          notAfter,
+          nonce);
     }
 
     public SignedRequest sign() {

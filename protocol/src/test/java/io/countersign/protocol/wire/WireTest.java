@@ -117,6 +117,9 @@ class WireTest {
         assertRefused(type, octets(altered), field + "[0] null");
       }
       for (String part : fields(value)) {
+        if (field.equals("prepare") && part.equals("content")) {
+          continue; // Null says that no document is enclosed, as in a prepare by itself.
+        }
         ObjectNode altered = good.deepCopy();
         ((ObjectNode) altered.path(field)).putNull(part);
         assertRefused(type, octets(altered), field + "." + part + " null");

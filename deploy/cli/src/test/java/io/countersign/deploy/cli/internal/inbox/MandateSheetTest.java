@@ -23,28 +23,38 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MandateSheetTest {
   private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
-  private static final TestMandates MAKE = new TestMandates(MADE, Instant.parse("2030-01-02T03:00:00Z"));
+  private static final TestMandates MAKE =
+      new TestMandates(MADE, Instant.parse("2030-01-02T03:00:00Z"));
 
   @Test
   void aGrantSaysWhoWhatHowOftenAndUntilWhen() {
     Review review = MandateReview.of(MADE.ring(), MAKE.grant(7), Set.of(), false);
     assertThat(review.body())
-        .contains("who: operator", "may sign: document", "how many: up to 7 documents", "until: 2030-01-02T03:30:00Z");
+        .contains(
+            "who: operator",
+            "may sign: document",
+            "how many: up to 7 documents",
+            "until: 2030-01-02T03:30:00Z");
     assertThat(review.warnings()).singleElement().asString().contains("will not see the documents");
   }
 
   @Test
   void aLongBatchIsCutButWarnsOfEveryEntryAndNoContentImitatesOne() {
-    List<Batch.Entry> entries = new ArrayList<>(IntStream.range(0, 21).mapToObj(i -> TestMandates.entry("f" + i)).toList());
+    List<Batch.Entry> entries =
+        new ArrayList<>(IntStream.range(0, 21).mapToObj(i -> TestMandates.entry("f" + i)).toList());
     Octets text = TestMandates.content("23. forged\u001b[2J");
-    entries.add(new Batch.Entry("last", "document", entries.get(0).alg(), text.length(), text.sha256().hex(), text));
+    entries.add(
+        new Batch.Entry(
+            "last", "document", entries.get(0).alg(), text.length(), text.sha256().hex(), text));
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
     Review cut = MandateReview.of(MADE.ring(), batch, Set.of(0), false);
     Review full = MandateReview.of(MADE.ring(), batch, Set.of(), true);
 
     assertThat(cut.cut()).isTrue();
-    assertThat(cut.body()).contains("20. f19", "    matches your copy", "... and 2 more").doesNotContain("22. last");
+    assertThat(cut.body())
+        .contains("20. f19", "    matches your copy", "... and 2 more")
+        .doesNotContain("22. last");
     assertThat(cut.warnings().get(0)).startsWith("20 of the documents");
     assertThat(cut.warnings().get(1)).startsWith("entry 22: the text has control");
     assertThat(full.cut()).isFalse();
@@ -56,9 +66,11 @@ class MandateSheetTest {
   void everyEntryMustMatchAFileBelowTheDirectory(@TempDir Path folder) throws IOException {
     Mandate batch = MAKE.batch("a", "b");
     Files.writeString(folder.resolve("a"), "a");
-    assertThatThrownBy(() -> BatchCopies.confirm(batch, folder)).hasMessageContaining("entry 2, b, and");
+    assertThatThrownBy(() -> BatchCopies.confirm(batch, folder))
+        .hasMessageContaining("entry 2, b, and");
     Files.writeString(folder.resolve("b"), "c");
-    assertThatThrownBy(() -> BatchCopies.confirm(batch, folder)).hasMessageContaining("is not the document of entry 2");
+    assertThatThrownBy(() -> BatchCopies.confirm(batch, folder))
+        .hasMessageContaining("is not the document of entry 2");
     Files.writeString(Files.createDirectory(folder.resolve("sub")).resolve("b"), "b");
     assertThat(BatchCopies.confirm(batch, folder)).containsExactlyInAnyOrder(0, 1);
   }
