@@ -9,6 +9,10 @@ for jar in "$unpacked"/lib/*.jar; do
   grep -qxF "$(basename "${jar/%-native.jar/.jar}")" "$unpacked/THIRD-PARTY.txt" || fail "no licence notice for $(basename "$jar")"
 done
 
+for jar in "$unpacked/jca/countersign-jca.jar" "$work/deb/usr/lib/countersign/jca/countersign-jca.jar"; do
+  cmp -s "$jar" "$root/deploy/client/target/countersign-jca.jar" || fail "$jar is not the JCA provider"
+done
+
 java "$root/deploy/src/test/java/io/countersign/deploy/manual/Links.java" "$unpacked" || fail "the manual in the package has broken links"
 for page in countersign countersign-sign countersign-admin-renew; do
   [ -s "$work/deb/usr/share/man/man1/$page.1.gz" ] || fail "the Debian package has no manual page $page"

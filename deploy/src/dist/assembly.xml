@@ -39,6 +39,11 @@
       <outputDirectory>lib</outputDirectory>
     </file>
     <file>
+      <!-- Not in lib, all of which is on the nodes' class path and in their software hash. -->
+      <source>client/target/countersign-jca.jar</source>
+      <outputDirectory>jca</outputDirectory>
+    </file>
+    <file>
       <source>../LICENSE</source>
     </file>
     <file>

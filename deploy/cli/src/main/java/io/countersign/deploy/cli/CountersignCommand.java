@@ -18,6 +18,7 @@ import io.countersign.deploy.cli.internal.inbox.RefuseCommand;
 import io.countersign.deploy.cli.internal.inbox.WatchCommand;
 import io.countersign.deploy.cli.internal.inbox.WithdrawCommand;
 import io.countersign.deploy.cli.internal.node.NodeCommands;
+import io.countersign.deploy.cli.internal.pkcs11.Pkcs11Commands;
 import io.countersign.deploy.cli.internal.ring.DoctorCommand;
 import io.countersign.deploy.cli.internal.ring.DownCommand;
 import io.countersign.deploy.cli.internal.ring.RingCommand;
@@ -80,6 +81,7 @@ public final class CountersignCommand implements Runnable {
                   VerifyCommand.class,
                   GrantCommand.class,
                   CombineCommand.class,
+                  Pkcs11Commands.class,
                   KeyCommands.class)),
           new Group(
               "Approve",

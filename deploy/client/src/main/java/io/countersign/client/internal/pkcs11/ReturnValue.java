@@ -1,0 +1,31 @@
+package io.countersign.client.internal.pkcs11;
+
+/** The {@code CKR_} values that the token returns. */
+enum ReturnValue {
+  OK(0x0),
+  SLOT_ID_INVALID(0x3),
+  FUNCTION_FAILED(0x6),
+  ATTRIBUTE_SENSITIVE(0x11),
+  ATTRIBUTE_TYPE_INVALID(0x12),
+  DATA_INVALID(0x20),
+  DATA_LEN_RANGE(0x21),
+  DEVICE_MEMORY(0x31),
+  FUNCTION_NOT_SUPPORTED(0x54),
+  KEY_HANDLE_INVALID(0x60),
+  MECHANISM_INVALID(0x70),
+  MECHANISM_PARAM_INVALID(0x71),
+  OBJECT_HANDLE_INVALID(0x82),
+  OPERATION_ACTIVE(0x90),
+  OPERATION_NOT_INITIALIZED(0x91),
+  SESSION_COUNT(0xb1),
+  SESSION_HANDLE_INVALID(0xb3),
+  USER_TYPE_INVALID(0x103),
+  BUFFER_TOO_SMALL(0x150),
+  CRYPTOKI_NOT_INITIALIZED(0x190);
+
+  final long code;
+
+  ReturnValue(long code) {
+    this.code = code;
+  }
+}

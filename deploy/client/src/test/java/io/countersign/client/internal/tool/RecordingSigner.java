@@ -1,0 +1,35 @@
+package io.countersign.client.internal.tool;
+
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.LocalSigner;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.security.SignatureException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Signs with a local key in place of a ring, and keeps what it was asked. */
+public final class RecordingSigner implements ToolSigner {
+  public final List<Message> asked = new CopyOnWriteArrayList<>();
+  public final ToolKey key;
+  public volatile boolean refusing;
+
+  public RecordingSigner(X509Certificate... chain) {
+    key = new ToolKey("main", LocalSigner.MAIN.key().publicKey(), List.of(chain));
+  }
+
+  @Override
+  public List<ToolKey> keys() {
+    return List.of(key);
+  }
+
+  @Override
+  public Octets sign(ToolKey used, Message message) throws SignatureException {
+    asked.add(message);
+    if (refusing) {
+      throw new SignatureException("request 12ab is refused");
+    }
+    return LocalSigner.MAIN.sign(
+        ToBeSigned.ofDigest("test", message.algorithm(), message.digest()));
+  }
+}
