@@ -79,6 +79,9 @@ public final class FakeDevice {
     if (message instanceof DeviceProtocol.Prepare m) {
       return voted(m);
     }
+    if (message instanceof DeviceProtocol.PrepareUse m) {
+      return voted(m.prepare());
+    }
     if (message instanceof DeviceProtocol.SignPartially m) {
       return partial(m);
     }

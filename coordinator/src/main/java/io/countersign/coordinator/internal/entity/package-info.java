@@ -8,7 +8,8 @@
  *       RequestCommand}s and sends {@code RequestNotice}s.
  *   <li>On the guardian's thread: {@code RequestActors} starts and stops the actors, {@code
  *       RequestIndex} and {@code OpenRequests} track them, {@code InboundRouter} delivers network
- *       messages, {@code BatchWaker} wakes them.
+ *       messages, {@code BatchWaker} wakes them, {@code MandateRouter} connects batches and grants
+ *       with their uses.
  *   <li>Shared between threads: {@code FairLimiter} bounds concurrent work, {@code IdSearch} looks
  *       up id prefixes.
  * </ul>

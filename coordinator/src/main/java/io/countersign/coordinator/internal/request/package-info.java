@@ -11,6 +11,8 @@
  *   <li>Choosing signers: {@code Planner}, {@code Candidate}, {@code Hedging}.
  *   <li>Running an attempt: {@code Attempts}, {@code Phase}, {@code DeviceReplyHandler}, then
  *       {@code ParallelRound} or {@code SerialRound}, and {@code Proofs} after a wrong value.
+ *   <li>Batches and grants: {@code Mandates} for themselves, {@code Slots} for what they let in,
+ *       and {@code Uses} for the requests under them.
  *   <li>{@code RequestViews} renders the state for clients.
  * </ul>
  */

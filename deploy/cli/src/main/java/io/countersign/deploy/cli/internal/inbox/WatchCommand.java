@@ -110,7 +110,7 @@ public final class WatchCommand implements Callable<Integer> {
       try {
         source.now().forEach(this::observe);
         reached = clock.instant();
-        if (followed.values().stream().allMatch(RequestView::over)) {
+        if (followed.values().stream().allMatch(view -> view.over() || hasSucceeded(view))) {
           return report();
         }
       } catch (ApiException e) {
@@ -135,12 +135,21 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
+  /** Returns true for a signed request, and for a batch or grant that is approved or completed. */
+  private static boolean hasSucceeded(RequestView view) {
+    return List.of(RequestView.SIGNED, RequestView.APPROVED, RequestView.COMPLETED)
+        .contains(view.state());
+  }
+
   private int report() {
     ExitCode exit = ExitCode.DONE;
     for (RequestView view : followed.values()) {
+      if (hasSucceeded(view)) {
+        continue;
+      }
       if (!view.over()) {
         exit = ExitCode.PENDING;
-      } else if (!view.state().equals(RequestView.SIGNED) && exit == ExitCode.DONE) {
+      } else if (exit == ExitCode.DONE) {
         exit = ExitCode.REFUSED;
       }
     }

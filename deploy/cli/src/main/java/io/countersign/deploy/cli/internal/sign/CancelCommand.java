@@ -38,7 +38,8 @@ public final class CancelCommand implements Callable<Integer> {
       } else {
         Console.print(view.id() + " " + view.state() + ": " + view.reason());
       }
-      boolean signed = view.state().equals(RequestView.SIGNED);
+      boolean signed =
+          view.state().equals(RequestView.SIGNED) || view.state().equals(RequestView.COMPLETED);
       return (signed ? ExitCode.REFUSED : ExitCode.DONE).code();
     }
   }

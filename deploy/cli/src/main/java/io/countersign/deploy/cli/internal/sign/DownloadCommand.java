@@ -89,6 +89,14 @@ public final class DownloadCommand implements Callable<Integer> {
     try (Session session = Session.open(options.existing())) {
       String id = RequestIds.resolve(request, session.api());
       RequestView first = session.api().show(id, Duration.ZERO);
+      if (List.of(RequestView.APPROVED, RequestView.COMPLETED).contains(first.state())) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            "request "
+                + id
+                + " is a batch or grant, which has no signature itself: give the id of a request"
+                + " under it, from 'countersign status'");
+      }
       SignatureOutput target = target(source, first);
       Subject subject = subject(source, first);
       RequestView view =

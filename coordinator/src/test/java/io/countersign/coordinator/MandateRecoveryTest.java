@@ -1,0 +1,111 @@
+package io.countersign.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests batches and grants across the actors of a coordinator, and across its restart. */
+class MandateRecoveryTest {
+  private static final TestRing RING = Rings.SMALL;
+  private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+  private final MandateSamples samples = new MandateSamples(RING, Instant.now());
+
+  @Test
+  void racingUsesShareTheSlotsOfAGrantAndResumeAfterARestart(@TempDir Path folder) {
+    Mandate grant = samples.grant(3);
+    List<Integer> accepted = new ArrayList<>();
+    Map<Octets, Integer> slots = new ConcurrentHashMap<>();
+    CompletableFuture<DeviceProtocol.Veto> veto = new CompletableFuture<>();
+    try (FakeNet net = new FakeNet(RING)) {
+      net.devices.forEachName(net::kill);
+      try (TestCoordinator first = TestCoordinator.start(RING, net, folder)) {
+        first.submit(grant.parent(), grant.content().toByteArray());
+        awaitApproval(first, grant);
+        List<CompletionStage<CoordinatorCommand.Reply>> replies =
+            IntStream.range(0, 8).mapToObj(n -> use(first, grant, n, n)).toList();
+        for (int n = 0; n < replies.size(); n++) {
+          CoordinatorCommand.Reply reply = TestCoordinator.await(replies.get(n));
+          if (reply instanceof CoordinatorCommand.Accepted) {
+            accepted.add(n);
+          } else {
+            assertThat(check(reply)).isEqualTo("mandate:used-up");
+          }
+        }
+        assertThat(accepted).hasSize(3);
+      }
+
+      net.watch(
+          message -> {
+            if (message instanceof DeviceProtocol.PrepareUse prepare) {
+              slots.put(prepare.prepare().request(), prepare.use().slot());
+            } else if (message instanceof DeviceProtocol.Veto sent) {
+              veto.complete(sent);
+            }
+          });
+      net.devices.forEachName(net::revive);
+      try (TestCoordinator second = TestCoordinator.start(RING, net, folder)) {
+        for (int n : accepted) {
+          assertThat(second.found(samples.use(grant, n, n).id(), PATIENCE).signature()).isPresent();
+        }
+        assertThat(slots.values()).containsExactlyInAnyOrder(0, 1, 2);
+        assertThat(check(TestCoordinator.await(use(second, grant, 20, 20))))
+            .isEqualTo("mandate:used-up");
+        assertThat(TestCoordinator.await(use(second, grant, accepted.get(0), 21)))
+            .isInstanceOf(CoordinatorCommand.Accepted.class);
+
+        String statement = samples.end(grant);
+        TestCoordinator.await(
+            second.ask(
+                to ->
+                    new CoordinatorCommand.EndMandate(
+                        grant.parent().id(), TestRing.REQUESTER, statement, to)));
+        assertThat(TestCoordinator.await(veto).dissent()).isEqualTo(statement);
+        assertThat(check(TestCoordinator.await(use(second, grant, accepted.get(0), 22))))
+            .isEqualTo("mandate:ended");
+      }
+    }
+  }
+
+  private static void awaitApproval(TestCoordinator coordinator, Mandate mandate) {
+    String state = "";
+    for (int tries = 0; tries < 400 && !state.equals(RequestView.APPROVED); tries++) {
+      state = coordinator.found(mandate.parent().id(), Duration.ofMillis(100)).view().state();
+    }
+    assertThat(state).isEqualTo(RequestView.APPROVED);
+  }
+
+  private CompletionStage<CoordinatorCommand.Reply> use(
+      TestCoordinator coordinator, Mandate grant, int document, long unique) {
+    SignedRequest use = samples.use(grant, document, unique);
+    return coordinator.ask(
+        to ->
+            new CoordinatorCommand.SubmitUse(
+                use,
+                MandateSamples.document(document),
+                grant.parent().id(),
+                OptionalInt.empty(),
+                to));
+  }
+
+  private static String check(CoordinatorCommand.Reply reply) {
+    return ((CoordinatorCommand.NotTaken) reply).why().check();
+  }
+}

@@ -1,0 +1,119 @@
+package io.countersign.coordinator.http;
+
+import static io.countersign.coordinator.http.ApiFixture.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.coordinator.MandateSamples;
+import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.testing.TestRing;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests batches and grants through the API. */
+class MandateApiTest {
+  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final String REQUESTS = "/v1/requests";
+
+  private static ApiFixture api;
+
+  private final MandateSamples samples = new MandateSamples(RING, Instant.now());
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    api = new ApiFixture(RING, new byte[1], folder, "agents-1", "agents-2", "agents-3");
+  }
+
+  @AfterAll
+  static void end() throws Exception {
+    api.end();
+  }
+
+  private static String approved(Mandate mandate) throws Exception {
+    String id = mandate.parent().id().hex();
+    api.send(REQUESTS, MandateSamples.body(mandate.parent(), mandate.content(), Map.of()), "");
+    for (String agent : List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2")) {
+      json(api.call(agent, "/v1/inbox/" + id + "/approval", api.approval(agent, mandate.parent())));
+    }
+    return id;
+  }
+
+  private HttpResponse<String> use(Mandate mandate, int number, Map<String, Object> fields)
+      throws Exception {
+    return api.send(
+        REQUESTS + "?wait=30",
+        MandateSamples.body(
+            samples.use(mandate, number, number), MandateSamples.document(number), fields),
+        "");
+  }
+
+  @Test
+  void theEvidenceOfALongBatchHasItsListAfterTheBatchIsCompleted() throws Exception {
+    Mandate batch = samples.batch(14);
+    String id = approved(batch);
+    for (int slot = 0; slot < 14; slot++) {
+      assertThat(json(use(batch, slot, Map.of("mandate", id, "slot", slot))).get("state").asText())
+          .isEqualTo("signed");
+    }
+
+    assertThat(json(api.send(REQUESTS + "/" + id + "?wait=30", "", "")).get("state").asText())
+        .isEqualTo("completed");
+    assertThat(json(use(batch, 3, Map.of("mandate", id, "slot", 3))).get("state").asText())
+        .isEqualTo("signed");
+    JsonNode evidence =
+        json(api.send(REQUESTS + "/" + samples.use(batch, 3, 3).id().hex() + "/evidence", "", ""));
+    assertThat(batch.content().length()).isGreaterThan(2048);
+    assertThat(evidence.get("request").asText())
+        .contains(
+            Base64.getUrlEncoder().withoutPadding().encodeToString(batch.content().toByteArray()));
+  }
+
+  @Test
+  void approversDecideOnTheGrantAndNotOnItsUses() throws Exception {
+    Mandate grant = samples.grant(5);
+    String id = approved(grant);
+    json(use(grant, 0, Map.of("mandate", id)));
+    SignedRequest use = samples.use(grant, 0, 0);
+    String agent = "agent-3-1";
+
+    assertThat(
+            api.call(agent, "/v1/inbox/" + use.id().hex() + "/approval", api.approval(agent, use))
+                .body())
+        .contains("mandate:use");
+    assertThat(use(grant, 1, Map.of("mandate", id, "slot", 4)).body()).contains("mandate:slot");
+    assertThat(use(grant, 1, Map.of("slot", 4)).statusCode()).isEqualTo(400);
+    assertThat(use(grant, 1, Map.of("mandate", "0".repeat(64))).statusCode()).isEqualTo(404);
+    assertThat(use(grant, 1, Map.of("mandate", use.id().hex())).body()).contains("mandate:parent");
+    String otherEnd = "{\"statement\": \"" + samples.end(samples.grant(6)) + "\"}";
+    assertThat(api.send(REQUESTS + "/" + id + "/end", otherEnd, "").body()).contains("mandate:end");
+    assertThat(json(api.send(REQUESTS + "/grants", "", "")).at("/grants/0/used").asInt())
+        .isEqualTo(1);
+
+    json(
+        api.call(
+            agent,
+            "/v1/inbox/" + id + "/dissent",
+            api.dissent(agent, grant.parent(), Dissent.REFUSE)));
+    assertThat(json(api.send(REQUESTS + "/" + id, "", "")).at("/people/declined/0/agent").asText())
+        .isEqualTo(agent);
+  }
+
+  @Test
+  void aNodeOfAnEarlierReleaseIsNamed() {
+    assertThat(MandateCalls.unreadable(Map.of("device-1", 3), RING.ring())).isEmpty();
+    assertThat(
+            MandateCalls.unreadable(Map.of("device-1", 3, "device-2", 2), RING.ring())
+                .orElseThrow())
+        .hasMessageContaining("newer Countersign on device-2:");
+  }
+}
