@@ -1,0 +1,325 @@
+package io.countersign.client.ca;
+
+import io.countersign.client.RingKey;
+import io.countersign.client.ca.internal.PkiFile;
+import io.countersign.client.internal.RingAccess;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A certification authority on one key of a ring. The ring keeps its chain, the certificates that
+ * it issued and its newest CRL, so any requester of the key can act as the CA. All that is fetched
+ * is verified with the key.
+ *
+ * <pre>{@code
+ * try (CertificateAuthority ca = CertificateAuthority.open(clientConf, "ca")) {
+ *   CaResult<List<X509Certificate>> result =
+ *       ca.issue(CertificateRequest.read(csr), CertificateOptions.of(Profile.SERVER))
+ *           .pendingFile(Path.of("www.pending"))
+ *           .run(Duration.ofMinutes(1));
+ * }
+ * }</pre>
+ *
+ * <p>Bad input is an {@link IllegalArgumentException} that says why. Calls throw {@link
+ * io.countersign.client.ClientException} if no coordinator is reachable or the ring rejects them,
+ * with the code {@code bad-signature} if an answer does not verify.
+ */
+public final class CertificateAuthority implements AutoCloseable {
+  /** The most certificates in one call of {@link #ocsp}, which is the size of a batch. */
+  public static final int MAX_OCSP_RESPONSES = 1000;
+
+  private static final int SERIAL_BITS = 126;
+
+  private final CaRing ring;
+  private final RingKey ringKey;
+  private final CaKey key;
+  private final CaDatabase database;
+  private final Clock clock;
+  private final Random random;
+  private final Runnable disconnect;
+
+  CertificateAuthority(CaRing ring, String name, Clock clock, Random random, Runnable disconnect) {
+    this.ring = ring;
+    this.ringKey = find(ring, name);
+    this.key = new CaKey(name, ringKey.publicKey());
+    this.database = new CaDatabase(ring, key);
+    this.clock = clock;
+    this.random = random;
+    this.disconnect = disconnect;
+  }
+
+  /**
+   * Loads a requester's {@code client.conf} and the ring's present configuration.
+   *
+   * @param key the name of the CA's key
+   * @throws IOException naming the file that cannot be used, and why
+   */
+  public static CertificateAuthority open(Path clientConf, String key) throws IOException, InterruptedException {
+    RingAccess access = RingAccess.open(clientConf);
+    try {
+      access.refresh();
+      return new CertificateAuthority(new RemoteRing(access), key, Clock.systemUTC(), new SecureRandom(), access::close);
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      access.close();
+      throw e;
+    }
+  }
+
+  /** Reads the certificates in a PEM or DER file, in order. */
+  public static List<X509Certificate> readCertificates(Path file) throws IOException {
+    List<byte[]> encoded = PkiFile.CERTIFICATE.read(file);
+    try {
+      return encoded.stream().map(Der::certificate).toList();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Makes the key a root CA with a self-signed certificate. It fails if the key is a CA already.
+   *
+   * @param subject such as {@code CN=Example Root,O=Example,C=DE} (RFC 4514)
+   * @param pathLength how many levels of CAs may follow; any number if empty
+   */
+  public CaOperation<X509Certificate> init(String subject, Duration lifetime, OptionalInt pathLength) {
+    return operation(
+        "x509", new RootPlan(database, Optional.of(Names.subject(subject)), lifetime, pathLength, serial(), clock));
+  }
+
+  /**
+   * Gives a root a new certificate with the same name and key. What it has issued stays valid.
+   *
+   * @param pathLength unchanged if empty
+   */
+  public CaOperation<X509Certificate> renew(Duration lifetime, OptionalInt pathLength) {
+    return operation("x509", new RootPlan(database, Optional.empty(), lifetime, pathLength, serial(), clock));
+  }
+
+  /** Makes a PKCS#10 request in DER for this key, for another CA to certify. */
+  public CaOperation<Octets> certificateRequest(String subject) {
+    String purpose = ringKey.purposeFor("csr");
+    boolean ca = ringKey.purposes().contains("x509");
+    return operation(purpose, new RequestPlan(key, Names.subject(subject), purpose, ca));
+  }
+
+  /**
+   * Stores the key's CA certificate and those of its issuers, which may come in any order.
+   *
+   * @param rename true to allow a name other than that of the present certificate. Certificates
+   *     that were issued under the old name can then no longer be revoked
+   * @return the chain in order
+   */
+  public List<X509Certificate> importChain(List<X509Certificate> certificates, boolean rename)
+      throws InterruptedException {
+    requirePurpose("x509");
+    Issuer next = Issuer.of(key, certificates);
+    if (next.notAfter().isBefore(clock.instant())) {
+      throw new IllegalArgumentException("the chain expired at " + next.notAfter() + ": ask the parent for a new one");
+    }
+    Optional<Issuer> present = rename ? Optional.empty() : database.findIssuer();
+    if (present.isPresent() && !present.get().name().equals(next.name())) {
+      throw new IllegalArgumentException(
+          "key %s is the CA '%s', and its CRLs would not cover earlier certificates under a new name: have that name certified, or add --rename"
+              .formatted(key.name(), Issuer.subject(present.get().certificate())));
+    }
+    database.store(next);
+    return next.chain();
+  }
+
+  /** Returns the key's CA certificate, followed by those of its issuers. */
+  public List<X509Certificate> chain() throws InterruptedException {
+    return database.issuer().chain();
+  }
+
+  /** Returns a request, still without names, for another key of this ring. */
+  public CertificateRequest requestFor(String otherKey) {
+    return CertificateRequest.of(find(ring, otherKey).publicKey());
+  }
+
+  /**
+   * Issues a certificate. The result is that certificate, followed by this CA's chain. An
+   * intermediate for a key of this ring becomes that key's chain, if it has none.
+   */
+  public CaOperation<List<X509Certificate>> issue(CertificateRequest request, CertificateOptions options) {
+    return operation("x509", new IssuePlan(ring, database, request, options, serial(), clock));
+  }
+
+  /** Returns true if this CA's key signed the certificate. */
+  public boolean hasIssued(X509Certificate certificate) {
+    return key.signed(Der.of(certificate));
+  }
+
+  /**
+   * Revokes certificates by signing the next CRL. The result is the newest CRL. If that has them
+   * all already, nothing is signed. A second revocation changes an entry only from a hold, or to a
+   * compromise.
+   *
+   * @param serials further certificates, by serial number
+   */
+  public CaOperation<RevocationList> revoke(
+      Collection<X509Certificate> certificates, Collection<BigInteger> serials, RevocationReason reason, CrlOptions options) {
+    Set<BigInteger> proven = new HashSet<>();
+    for (X509Certificate certificate : certificates) {
+      requireIssued(certificate);
+      proven.add(certificate.getSerialNumber());
+    }
+    SortedSet<BigInteger> all = new TreeSet<>(serials);
+    all.addAll(proven);
+    if (all.isEmpty()) {
+      throw new IllegalArgumentException("name a certificate or a serial number to revoke");
+    }
+    return crl(all, proven, reason, options);
+  }
+
+  /** Signs the next CRL, with the same entries and new dates. */
+  public CaOperation<RevocationList> crl(CrlOptions options) {
+    return crl(new TreeSet<>(), Set.of(), RevocationReason.UNSPECIFIED, options);
+  }
+
+  private CaOperation<RevocationList> crl(
+      SortedSet<BigInteger> serials, Set<BigInteger> proven, RevocationReason reason, CrlOptions options) {
+    if (options.published().isPresent() && !key.signed(options.published().get().encoded())) {
+      throw new IllegalArgumentException("the published CRL is not one of key " + key.name());
+    }
+    return operation("crl", new CrlPlan(database, serials, proven, reason, options, clock));
+  }
+
+  /** Returns the newest CRL that the ring keeps, if there is one. */
+  public Optional<RevocationList> newestCrl() throws InterruptedException {
+    return database.newestCrl();
+  }
+
+  /** Reads a PEM or DER file. The result is empty unless it is a CRL that this key signed. */
+  public Optional<RevocationList> readCrl(Path file) throws IOException {
+    try {
+      return RevocationList.verified(key, PkiFile.CRL.read(file).get(0));
+    } catch (IllegalArgumentException notACrl) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the certificate with this serial number, if the ring keeps one. */
+  public Optional<X509Certificate> certificate(BigInteger serial) throws InterruptedException {
+    return database.certificate(serial);
+  }
+
+  /** Passes each certificate that the key signed to the action. They are fetched page by page. */
+  public void list(Consumer<IssuedCertificate> action) throws InterruptedException {
+    requirePurpose("x509");
+    Optional<RevocationList> crl = database.newestCrl();
+    database.forEachCertificate(
+        certificate ->
+            action.accept(new IssuedCertificate(certificate, crl.flatMap(list -> list.find(certificate.getSerialNumber())))));
+  }
+
+  /**
+   * Signs an OCSP response for each certificate, as one batch if there are several. A request that
+   * is resumed from a pending file keeps the certificates that it was made for.
+   *
+   * @param certificates at most {@link #MAX_OCSP_RESPONSES}, none expired
+   * @param lifetime the time from each response's this-update to its next update
+   */
+  public CaOperation<List<OcspResponse>> ocsp(List<X509Certificate> certificates, Duration lifetime) {
+    Certificates.requireLifetime(lifetime);
+    if (certificates.size() > MAX_OCSP_RESPONSES) {
+      throw new IllegalArgumentException("one batch has at most " + MAX_OCSP_RESPONSES + " responses");
+    }
+    certificates.forEach(this::requireIssued);
+    return operation("ocsp", new OcspPlan(database, List.copyOf(certificates), lifetime, clock));
+  }
+
+  /**
+   * Returns the unexpired certificates, other than the CA's own, that need a new OCSP response.
+   *
+   * @param responses returns the present response for a serial number, if there is one
+   * @param margin a response that has the right status is kept if it lasts at least this long
+   */
+  public List<X509Certificate> ocspDue(Function<BigInteger, Optional<Octets>> responses, Duration margin)
+      throws InterruptedException {
+    Issuer issuer = database.issuer();
+    Instant now = clock.instant();
+    List<X509Certificate> due = new ArrayList<>();
+    list(
+        issued -> {
+          X509Certificate certificate = issued.certificate();
+          BigInteger serial = certificate.getSerialNumber();
+          if (!key.isSubjectOf(certificate)
+              && certificate.getNotAfter().toInstant().isAfter(now)
+              && responses
+                  .apply(serial)
+                  .flatMap(response -> OcspResponses.verified(key, response.toByteArray()))
+                  .filter(data -> OcspResponses.isCurrent(issuer, data, serial, issued.revocation(), now.plus(margin)))
+                  .isEmpty()) {
+            due.add(certificate);
+          }
+        });
+    return due;
+  }
+
+  /** Erases the requester's identity key from memory. */
+  @Override
+  public void close() {
+    disconnect.run();
+  }
+
+  private <T> CaOperation<T> operation(String purpose, Plan<T> plan) {
+    requirePurpose(purpose);
+    return new CaOperation<>(ring, key, plan);
+  }
+
+  private void requirePurpose(String purpose) {
+    if (!ringKey.purposes().contains(purpose)) {
+      throw new IllegalArgumentException(
+          "key %s does not have the purpose %s, only %s: name a CA key, or see 'countersign admin purposes'"
+              .formatted(key.name(), purpose, String.join(", ", ringKey.purposes())));
+    }
+  }
+
+  private void requireIssued(X509Certificate certificate) {
+    if (!hasIssued(certificate)) {
+      throw new IllegalArgumentException(
+          "the certificate of '%s' was not issued by key %s: it names the issuer '%s'. Use that CA's key"
+              .formatted(
+                  Name.printable(Issuer.subject(certificate)),
+                  key.name(),
+                  Name.printable(certificate.getIssuerX500Principal().getName())));
+    }
+  }
+
+  /** Returns a positive number of 16 octets. */
+  private BigInteger serial() {
+    return new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS);
+  }
+
+  private static RingKey find(CaRing ring, String name) {
+    List<RingKey> keys = ring.keys();
+    return keys.stream()
+        .filter(one -> one.name().equals(name))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "the ring has no key '%s'; it has %s"
+                        .formatted(Name.printable(name), keys.stream().map(RingKey::name).toList())));
+  }
+}

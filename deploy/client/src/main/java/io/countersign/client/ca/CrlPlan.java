@@ -1,0 +1,185 @@
+package io.countersign.client.ca;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.Prepared;
+import io.countersign.protocol.internal.policy.LargeContent;
+import io.countersign.protocol.internal.x509.TbsCrl;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Signs the next CRL: every earlier entry, and the revocations that it does not have yet. */
+final class CrlPlan implements Plan<RevocationList> {
+  private static final String NUMBER = "number";
+
+  private final CaDatabase database;
+  private final SortedSet<BigInteger> serials;
+  private final Set<BigInteger> proven;
+  private final RevocationReason reason;
+  private final CrlOptions options;
+  private final Clock clock;
+
+  /** The CRL to follow, as of the last call of {@link #finished}. */
+  private Optional<RevocationList> previous = Optional.empty();
+
+  /**
+   * @param serials none for a CRL with new dates only
+   * @param proven those of them that come from certificates which the key signed
+   */
+  CrlPlan(
+      CaDatabase database,
+      SortedSet<BigInteger> serials,
+      Set<BigInteger> proven,
+      RevocationReason reason,
+      CrlOptions options,
+      Clock clock) {
+    this.database = database;
+    this.serials = serials;
+    this.proven = proven;
+    this.reason = reason;
+    this.options = options;
+    this.clock = clock;
+  }
+
+  @Override
+  public Map<String, String> subject() {
+    String all = serials.stream().map(serial -> serial.toString(16)).collect(Collectors.joining(" "));
+    return Map.of(
+        "the command", serials.isEmpty() ? "ca crl" : "ca revoke",
+        "the list of serial numbers", Plan.digest(all.getBytes(StandardCharsets.US_ASCII)),
+        "the reason", reason.label(),
+        "the lifetime", options.lifetime().toString(),
+        "the choice to drop expired entries", "" + options.dropExpired());
+  }
+
+  @Override
+  public Optional<RevocationList> finished() throws InterruptedException {
+    previous = newest();
+    return previous.filter(crl -> !serials.isEmpty() && covers(crl));
+  }
+
+  @Override
+  public List<Prepared> prepare(Consumer<String> notes) throws InterruptedException {
+    Issuer issuer = database.issuer();
+    Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+    Instant thisUpdate = thisUpdate(now);
+    Map<BigInteger, Revocation> added = new LinkedHashMap<>();
+    for (BigInteger serial : serials) {
+      Optional<Revocation> earlier = previous.flatMap(crl -> crl.find(serial));
+      if (earlier.isEmpty() || reason.replaces(earlier.get().reason())) {
+        added.put(serial, new Revocation(serial, earlier.map(Revocation::time).orElse(thisUpdate), reason));
+      }
+    }
+    requireIssued(issuer, added.keySet());
+    byte[] content =
+        RevocationList.next(issuer, previous, added, expired(), thisUpdate, thisUpdate.plus(options.lifetime()));
+    if (content.length > LargeContent.MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "the CRL would exceed 8 MiB: drop expired entries with 'ca crl --drop-expired', or revoke"
+              + " this CA at its parent");
+    }
+    BigInteger number = RevocationList.numberAfter(previous);
+    previous = Optional.empty(); // Frees its memory for the request.
+    String name = "CRL " + number + " of " + Names.text(issuer.name());
+    return List.of(Plan.item(name, "crl", content, Map.of(NUMBER, number.toString())));
+  }
+
+  /** Returns a time that is backdated, but not before the previous CRL: verifiers pick by it. */
+  private Instant thisUpdate(Instant now) {
+    Instant backdated = Certificates.backdated(now);
+    return previous
+        .map(crl -> crl.thisUpdate().plusSeconds(1))
+        .filter(next -> next.isAfter(backdated) && !next.isAfter(now))
+        .orElse(backdated);
+  }
+
+  private void requireIssued(Issuer issuer, Set<BigInteger> added) throws InterruptedException {
+    if (added.contains(issuer.certificate().getSerialNumber())
+        && database.key().signed(Der.of(issuer.certificate()))) {
+      throw new IllegalArgumentException(
+          "a root cannot revoke its own certificate: remove it from the trust stores");
+    }
+    if (options.allowUnknown()) {
+      return;
+    }
+    Set<BigInteger> doubtful = new HashSet<>(added);
+    doubtful.removeAll(proven);
+    Set<BigInteger> unknown = database.unknown(doubtful);
+    if (!unknown.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the ring has no certificate of key %s with the serial number %s%s: check it with 'ca list', or add --allow-unknown if it was issued elsewhere"
+              .formatted(
+                  database.key().name(),
+                  unknown.iterator().next().toString(16),
+                  unknown.size() > 1 ? " and " + (unknown.size() - 1) + " more" : ""));
+    }
+  }
+
+  /** An entry must be on one CRL that is issued after it expires (RFC 5280, section 3.3). */
+  private Set<BigInteger> expired() throws InterruptedException {
+    Set<BigInteger> expired = new HashSet<>();
+    if (options.dropExpired() && previous.isPresent()) {
+      Instant listed = previous.get().thisUpdate();
+      database.forEachCertificate(
+          certificate -> {
+            if (certificate.getNotAfter().toInstant().isBefore(listed)) {
+              expired.add(certificate.getSerialNumber());
+            }
+          });
+      expired.removeAll(serials);
+    }
+    return expired;
+  }
+
+  @Override
+  public Optional<String> outdated(List<Prepared> items, boolean signed) throws InterruptedException {
+    Prepared item = items.get(0);
+    if (signed) {
+      return Optional.empty();
+    }
+    if (!RevocationList.numberAfter(newest()).toString().equals(item.state(NUMBER))) {
+      return Optional.of("another CRL came first");
+    }
+    Instant nextUpdate = Der.instant(TbsCrl.of(Octets.of(item.content())).fields().getNextUpdate());
+    return nextUpdate.isBefore(clock.instant()) ? Optional.of("its CRL has expired") : Optional.empty();
+  }
+
+  /** Returns the signed CRL, or a later one: nobody should publish a CRL that is superseded. */
+  @Override
+  public RevocationList finish(List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
+      throws InterruptedException {
+    RevocationList crl =
+        RevocationList.verified(database.key(), Der.signed(items.get(0).content(), signatures.get(0)))
+            .filter(this::covers)
+            .orElseThrow(
+                () ->
+                    new FormatException(
+                        FormatException.Kind.CHANGED,
+                        "the .pending file does not hold the CRL that was asked for: delete it"));
+    return newest().filter(stored -> stored.number().compareTo(crl.number()) > 0).orElse(crl);
+  }
+
+  private boolean covers(RevocationList crl) {
+    return serials.stream()
+        .allMatch(serial -> crl.find(serial).filter(entry -> !reason.replaces(entry.reason())).isPresent());
+  }
+
+  private Optional<RevocationList> newest() throws InterruptedException {
+    Optional<RevocationList> stored = database.newestCrl();
+    boolean behind =
+        RevocationList.numberAfter(stored).compareTo(RevocationList.numberAfter(options.published())) < 0;
+    return behind || stored.isEmpty() ? options.published() : stored;
+  }
+}

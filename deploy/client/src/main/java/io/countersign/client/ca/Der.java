@@ -1,0 +1,87 @@
+package io.countersign.client.ca;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Date;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Encoding;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.DERNull;
+import org.bouncycastle.asn1.DERSequenceGenerator;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.Certificate;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.Time;
+
+/** Conversions between DER, Bouncy Castle's types and the JDK's. */
+@SuppressWarnings("JavaUtilDate") // Both libraries take and return Date.
+final class Der {
+  static final AlgorithmIdentifier SHA256_WITH_RSA =
+      new AlgorithmIdentifier(PKCSObjectIdentifiers.sha256WithRSAEncryption, DERNull.INSTANCE);
+
+  private Der() {}
+
+  static byte[] of(ASN1Encodable value) {
+    try {
+      return value.toASN1Primitive().getEncoded(ASN1Encoding.DER);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static byte[] of(X509Certificate certificate) {
+    try {
+      return certificate.getEncoded();
+    } catch (CertificateException e) {
+      throw new IllegalArgumentException("the certificate cannot be encoded", e);
+    }
+  }
+
+  static Certificate structure(X509Certificate certificate) {
+    return Certificate.getInstance(of(certificate));
+  }
+
+  static X509Certificate certificate(byte[] der) {
+    try {
+      return (X509Certificate)
+          CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+    } catch (CertificateException e) {
+      throw new IllegalArgumentException("it is not an X.509 certificate, or is damaged", e);
+    }
+  }
+
+  /** Returns a finished certificate, CRL or certificate request. */
+  static byte[] signed(byte[] toBeSigned, byte[] signature) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try {
+      DERSequenceGenerator sequence = new DERSequenceGenerator(out);
+      sequence.getRawOutputStream().write(toBeSigned);
+      sequence.addObject(SHA256_WITH_RSA);
+      sequence.addObject(new DERBitString(signature));
+      sequence.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return out.toByteArray();
+  }
+
+  static Extension extension(ASN1ObjectIdentifier type, boolean critical, ASN1Encodable value) {
+    return new Extension(type, critical, of(value));
+  }
+
+  static Time time(Instant instant) {
+    return new Time(Date.from(instant));
+  }
+
+  static Instant instant(Time time) {
+    return time.getDate().toInstant();
+  }
+}

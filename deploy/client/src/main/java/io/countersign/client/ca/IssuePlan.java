@@ -1,0 +1,83 @@
+package io.countersign.client.ca;
+
+import io.countersign.client.ClientException;
+import io.countersign.client.RingKey;
+import io.countersign.client.internal.Prepared;
+import io.countersign.protocol.internal.policy.NameLimits;
+import java.math.BigInteger;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.bouncycastle.asn1.x509.NameConstraints;
+
+/** Issues a certificate. The result is that certificate, followed by the issuer's chain. */
+record IssuePlan(
+    CaRing ring,
+    CaDatabase database,
+    CertificateRequest request,
+    CertificateOptions options,
+    BigInteger serial,
+    Clock clock)
+    implements Plan<List<X509Certificate>> {
+  private static final int FORBIDDEN = 403;
+
+  @Override
+  public Map<String, String> subject() {
+    return Map.of(
+        "the command", "ca issue",
+        "the subject's key", Plan.digest(Der.of(request.key())),
+        "the subject", request.subject(),
+        "the list of names", String.join(" ", request.names()),
+        "the profile", options.profile().label(),
+        "the lifetime", options.lifetime().map(Object::toString).orElse(""),
+        "the path length", "" + options.pathLength().orElse(0),
+        "the list of permitted domains", String.join(" ", options.permittedDomains()),
+        "a URL", "" + options.crlUrls() + options.ocspUrls() + options.issuerUrls());
+  }
+
+  @Override
+  public List<Prepared> prepare(Consumer<String> notes) throws InterruptedException {
+    Optional<NameConstraints> inherited = NameLimits.of(ring.limits(database.key().name())).constraints();
+    byte[] content = Certificates.issued(database.issuer(), inherited, request, options, serial, clock.instant());
+    String subject = request.subject().isEmpty() ? request.names().get(0) : request.subject();
+    return List.of(Plan.item(options.profile().label() + " certificate for " + subject, "x509", content, Map.of()));
+  }
+
+  @Override
+  public List<X509Certificate> finish(List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
+      throws InterruptedException {
+    List<X509Certificate> chain = new ArrayList<>(database.issuer().chain());
+    chain.add(0, Der.certificate(Der.signed(items.get(0).content(), signatures.get(0))));
+    if (options.profile() == Profile.INTERMEDIATE) {
+      for (RingKey other : ring.keys()) {
+        CaKey subordinate = new CaKey(other.name(), other.publicKey());
+        if (other.purposes().contains("x509") && subordinate.isSubjectOf(chain.get(0))) {
+          notes.accept(install(Issuer.of(subordinate, chain)));
+        }
+      }
+    }
+    return List.copyOf(chain);
+  }
+
+  /** Gives a subordinate in the same ring its first chain, and returns what happened. */
+  private String install(Issuer subordinate) throws InterruptedException {
+    String name = subordinate.key().name();
+    CaDatabase theirs = new CaDatabase(ring, subordinate.key());
+    try {
+      if (theirs.findIssuer().filter(present -> !present.equals(subordinate)).isPresent()) {
+        return "key " + name + " keeps its present certificate until you run 'ca import'";
+      }
+      theirs.store(subordinate);
+      return "key " + name + " is now a subordinate CA";
+    } catch (ClientException e) {
+      if (e.status() != FORBIDDEN) {
+        throw e;
+      }
+      return "a requester of key " + name + " must now run 'ca import'";
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.countersign.client.ca;
+
+import io.countersign.client.internal.Prepared;
+import java.math.BigInteger;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import org.bouncycastle.asn1.x500.X500Name;
+
+/**
+ * Makes a key's self-signed certificate.
+ *
+ * @param subjectName empty to renew the present certificate, whose name stays byte for byte
+ * @param pathLength if empty, unlimited for a new root and unchanged for a renewed one
+ */
+record RootPlan(
+    CaDatabase database,
+    Optional<X500Name> subjectName,
+    Duration lifetime,
+    OptionalInt pathLength,
+    BigInteger serial,
+    Clock clock)
+    implements Plan<X509Certificate> {
+
+  @Override
+  public Map<String, String> subject() {
+    return Map.of(
+        "the command", "ca init",
+        "the subject", subjectName.map(Names::text).orElse(""),
+        "the lifetime", lifetime.toString(),
+        "the path length", pathLength.isPresent() ? "" + pathLength.getAsInt() : "");
+  }
+
+  @Override
+  public List<Prepared> prepare(Consumer<String> notes) throws InterruptedException {
+    X500Name name;
+    OptionalInt length = pathLength;
+    if (subjectName.isPresent()) {
+      Optional<Issuer> existing = database.findIssuer();
+      if (existing.isPresent()) {
+        throw exists(existing.get());
+      }
+      name = subjectName.get();
+    } else {
+      Issuer issuer = database.issuer();
+      if (!database.key().signed(Der.of(issuer.certificate()))) {
+        throw new IllegalArgumentException(
+            "key %s is a subordinate CA: renew it with 'ca csr' and 'ca import'".formatted(database.key().name()));
+      }
+      name = issuer.name();
+      if (length.isEmpty() && issuer.pathLength() != Integer.MAX_VALUE) {
+        length = OptionalInt.of(issuer.pathLength());
+      }
+    }
+    byte[] content = Certificates.root(database.key(), name, lifetime, length, serial, clock.instant());
+    return List.of(Plan.item("root certificate of " + Names.text(name), "x509", content, Map.of()));
+  }
+
+  @Override
+  public Optional<String> outdated(List<Prepared> items, boolean signed) throws InterruptedException {
+    return !signed && subjectName.isPresent() && database.findIssuer().isPresent()
+        ? Optional.of("the key has a CA certificate now")
+        : Optional.empty();
+  }
+
+  @Override
+  public X509Certificate finish(List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
+      throws InterruptedException {
+    X509Certificate root = Der.certificate(Der.signed(items.get(0).content(), signatures.get(0)));
+    Optional<Issuer> stored = database.findIssuer();
+    if (subjectName.isEmpty() || stored.isEmpty()) {
+      database.store(Issuer.of(database.key(), List.of(root)));
+    } else if (!stored.get().certificate().equals(root)) {
+      throw exists(stored.get());
+    }
+    return root;
+  }
+
+  private static IllegalArgumentException exists(Issuer issuer) {
+    return new IllegalArgumentException(
+        "key %s is already the CA '%s': get its certificate with 'ca chain', or renew it with 'ca init --renew'"
+            .formatted(issuer.key().name(), Issuer.subject(issuer.certificate())));
+  }
+}

@@ -1,0 +1,62 @@
+package io.countersign.client.ca.internal;
+
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.evidence.Name;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Serial numbers in hexadecimal, as OpenSSL, keytool and browsers print them. */
+public final class Serials {
+  private static final int MAX_BYTES = 16 << 20;
+
+  /** At most 20 octets (RFC 5280, section 4.1.2.2), after a sign octet. */
+  private static final Pattern SERIAL = Pattern.compile("(?i)(?:serial=|0x)?((?:00)?[0-9a-f]{1,40})");
+
+  private static final Pattern OCTETS = Pattern.compile("(?i)[0-9a-f]{2}(?::[0-9a-f]{2}){1,20}");
+  private static final Pattern MARGIN = Pattern.compile("^[\\s\\h\\ufeff]++|(?<![\\s\\h])[\\s\\h]++$");
+
+  private Serials() {}
+
+  public static BigInteger parse(String text) {
+    String bare = MARGIN.matcher(text).replaceAll("");
+    Matcher serial = SERIAL.matcher(OCTETS.matcher(bare).matches() ? bare.replace(":", "") : bare);
+    if (!serial.matches()) {
+      throw new IllegalArgumentException(
+          "'%s' is not a serial number: give up to 40 hexadecimal digits"
+              .formatted(Name.printable(bare)));
+    }
+    return new BigInteger(serial.group(1), 16);
+  }
+
+  /** Reads one serial number from each line, except blank lines and comments after {@code #}. */
+  public static List<BigInteger> read(Path file) throws IOException {
+    byte[] bytes = TextFile.bytes(file, MAX_BYTES);
+    if (bytes.length > MAX_BYTES) {
+      throw new IllegalArgumentException(file + " has more than 16 MiB, which no CRL can hold");
+    }
+    List<BigInteger> serials = new ArrayList<>();
+    var lines = new String(bytes, StandardCharsets.UTF_8).lines().iterator();
+    for (int number = 1; lines.hasNext(); number++) {
+      String line = lines.next();
+      int comment = line.indexOf('#');
+      String text = MARGIN.matcher(comment < 0 ? line : line.substring(0, comment)).replaceAll("");
+      try {
+        if (!text.isEmpty()) {
+          serials.add(parse(text));
+        }
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException(file + ", line " + number + ": " + e.getMessage(), e);
+      }
+    }
+    if (serials.isEmpty()) {
+      throw new IllegalArgumentException(file + " has no serial number: write one on each line");
+    }
+    return serials;
+  }
+}

@@ -1,0 +1,286 @@
+package io.countersign.client.ca;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.client.ClientException;
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.LocalSigner;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.bouncycastle.cert.ocsp.BasicOCSPResp;
+import org.bouncycastle.cert.ocsp.OCSPResp;
+import org.bouncycastle.cert.ocsp.RevokedStatus;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CertificateAuthorityTest {
+  private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+  private static final Duration WEEK = Duration.ofDays(7);
+  private static final CertificateRequest KEY = CertificateRequest.of(new LocalSigner(3).key().publicKey());
+  private static final CertificateOptions SERVER = CertificateOptions.of(Profile.SERVER);
+  private static final CertificateOptions INTERMEDIATE = CertificateOptions.of(Profile.INTERMEDIATE);
+
+  @TempDir Path directory;
+
+  private final FakeRing ring = new FakeRing();
+  private final Random random = new Random(1);
+  private final CertificateAuthority ca = on("ca", 0);
+  private X509Certificate root;
+
+  @BeforeEach
+  void init() {
+    root = done(ca.init("CN=Root", Duration.ofDays(100), OptionalInt.of(1)));
+  }
+
+  @Test
+  void aSecondInitIsRefusedAndARenewalKeepsNameAndPathLength() throws Exception {
+    refused("already the CA 'CN=Root'", () -> done(ca.init("CN=Other", WEEK, OptionalInt.empty())));
+    refused("not a CA yet", () -> done(on("sub", 0).crl(CrlOptions.DEFAULT)));
+    X509Certificate renewed = done(ca.renew(Duration.ofDays(200), OptionalInt.empty()));
+    assertThat(ca.chain()).containsExactly(renewed);
+    assertThat(renewed.getSubjectX500Principal()).isEqualTo(root.getSubjectX500Principal());
+    assertThat(renewed.getBasicConstraints()).isEqualTo(1);
+  }
+
+  @Test
+  void aServerGetsItsCommonNameAsAnAlternativeName() throws Exception {
+    X509Certificate www = issue("www");
+    www.verify(root.getPublicKey());
+    assertThat(www.getSubjectAlternativeNames()).containsExactly(List.of(2, "www.example.com"));
+    assertThat(www.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.1");
+    assertThat(www.getBasicConstraints()).isEqualTo(-1);
+    refused("needs a DNS name", () -> done(ca.issue(KEY.withSubject("CN=Not a host"), SERVER)));
+    refused("CA's own name", () -> done(ca.issue(KEY.withSubject("CN=Root"), SERVER)));
+    refused("CA's own", () -> done(ca.issue(ca.requestFor("ca").withSubject("CN=a"), SERVER)));
+    refused("subject is empty", () -> done(ca.issue(KEY, CertificateOptions.of(Profile.CODE_SIGNING))));
+  }
+
+  @Test
+  void nothingOutlivesTheIssuer() {
+    CertificateRequest request = KEY.withSubject("CN=a.example.com");
+    assertThat(done(on("ca", 50).issue(request, SERVER)).get(0).getNotAfter()).isEqualTo(root.getNotAfter());
+    refused("outlive", () -> done(ca.issue(request, SERVER.withLifetime(Duration.ofDays(101)))));
+    refused("valid only from", () -> done(on("ca", 101).issue(request, SERVER)));
+  }
+
+  @Test
+  void aSubordinateOfTheSameRingGetsItsChainAndKeepsToIt() throws Exception {
+    CertificateRequest request = ca.requestFor("sub").withSubject("CN=Sub");
+    refused("at most 0", () -> done(ca.issue(request, INTERMEDIATE.withPathLength(1))));
+    List<X509Certificate> chain = done(ca.issue(request, INTERMEDIATE.withPermittedDomains(List.of("example.com"))));
+    CertificateAuthority sub = on("sub", 0);
+    assertThat(sub.chain()).isEqualTo(chain).endsWith(root);
+    assertThat(done(sub.issue(KEY.withSubject("CN=a.example.com"), SERVER))).hasSize(3);
+    refused("forbid DNS:a.example.org", () -> done(sub.issue(KEY.withSubject("CN=a.example.org"), SERVER)));
+    refused("allows no CA below", () -> done(sub.issue(KEY.withSubject("CN=Third"), INTERMEDIATE)));
+    refused("is a subordinate", () -> done(sub.renew(WEEK, OptionalInt.empty())));
+  }
+
+  @Test
+  void anIntermediateInheritsTheKeysLimitsOnNames() {
+    ring.limits = new AccessPolicy.Limits("ca", List.of("dns:example.com"), List.of(), Map.of());
+    X509Certificate sub = done(ca.issue(KEY.withSubject("CN=Sub"), INTERMEDIATE)).get(0);
+    assertThat(sub.getCriticalExtensionOIDs()).contains("2.5.29.30");
+  }
+
+  @Test
+  void importTakesOnlyTheKeysOwnChain() throws Exception {
+    CertificateAuthority sub = on("sub", 0);
+    List<X509Certificate> first = done(ca.issue(ca.requestFor("sub").withSubject("CN=Sub"), INTERMEDIATE));
+    List<X509Certificate> second = done(ca.issue(ca.requestFor("sub").withSubject("CN=New"), INTERMEDIATE));
+    assertThat(sub.chain()).isEqualTo(first);
+    refused("no certificate is for key sub", () -> sub.importChain(List.of(root), false));
+    refused("did not issue", () -> sub.importChain(List.of(first.get(0), issue("www")), false));
+    refused("not a CA certificate", () -> sub.importChain(done(ca.issue(ca.requestFor("sub").withSubject("CN=a"), SERVER)), true));
+    refused("expired", () -> on("sub", 101).importChain(first, false));
+    refused("--rename", () -> sub.importChain(second, false));
+    assertThat(sub.importChain(List.of(root, second.get(0)), true)).isEqualTo(second);
+  }
+
+  @Test
+  void aPendingRequestIsResumedWithItsBytes() throws Exception {
+    Path pending = directory.resolve("www.pending");
+    CertificateRequest request = KEY.withSubject("CN=www.example.com");
+    ring.approving = false;
+    assertThat(ca.issue(request, SERVER).pendingFile(pending).run(Duration.ZERO).value()).isEmpty();
+    ring.approving = true;
+    assertThatThrownBy(() -> done(ca.issue(request.withSubject("CN=other"), SERVER).pendingFile(pending)))
+        .isInstanceOf(FormatException.class)
+        .hasMessageContaining("the subject changed");
+    CaOperation<List<X509Certificate>> later = on("ca", 3).issue(request, SERVER).pendingFile(pending);
+    assertThatThrownBy(() -> later.run(Duration.ZERO, chain -> { throw new IOException("disk full"); })).hasMessage("disk full");
+    assertThat(done(later).get(0).getNotBefore().toInstant()).isBefore(START);
+    assertThat(ring.requestKeys).hasSize(2);
+    assertThat(pending).doesNotExist();
+  }
+
+  @Test
+  void eachCrlHasTheEarlierEntries() throws Exception {
+    X509Certificate one = issue("one");
+    X509Certificate two = issue("two");
+    done(revoke(ca, one, RevocationReason.SUPERSEDED));
+    RevocationList second = done(ca.revoke(List.of(), List.of(two.getSerialNumber()), RevocationReason.UNSPECIFIED, CrlOptions.DEFAULT));
+    X509CRL parsed = (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(second.encoded()));
+    parsed.verify(root.getPublicKey());
+    assertThat(List.of(one, two)).allMatch(parsed::isRevoked);
+    assertThat(second.number()).isEqualTo(2);
+
+    assertThat(revoke(ca, one, RevocationReason.UNSPECIFIED).run(Duration.ZERO).status()).isEmpty();
+    Revocation graver = done(revoke(on("ca", 1), one, RevocationReason.KEY_COMPROMISE)).find(one.getSerialNumber()).orElseThrow();
+    assertThat(graver.reason()).isEqualTo(RevocationReason.KEY_COMPROMISE);
+    assertThat(graver.time()).isBefore(START);
+
+    List<IssuedCertificate> listed = new ArrayList<>();
+    ca.list(listed::add);
+    assertThat(listed).containsExactlyInAnyOrder(
+            new IssuedCertificate(root, Optional.empty()),
+            new IssuedCertificate(one, Optional.of(graver)),
+            new IssuedCertificate(two, second.find(two.getSerialNumber())));
+  }
+
+  @Test
+  void onlyOwnCertificatesAreRevoked() {
+    X509Certificate foreign = done(on("sub", 0).init("CN=Root", WEEK, OptionalInt.empty()));
+    refused("not issued by key ca", () -> revoke(ca, foreign, RevocationReason.UNSPECIFIED));
+    refused("not issued by key ca", () -> ca.ocsp(List.of(foreign), WEEK));
+    refused("cannot revoke its own", () -> done(revoke(ca, root, RevocationReason.UNSPECIFIED)));
+    List<BigInteger> typo = List.of(BigInteger.TEN);
+    refused("serial number a:", () -> done(ca.revoke(List.of(), typo, RevocationReason.UNSPECIFIED, CrlOptions.DEFAULT)));
+    assertThat(done(ca.revoke(List.of(), typo, RevocationReason.UNSPECIFIED, CrlOptions.DEFAULT.withAllowUnknown(true))).entries()).hasSize(1);
+  }
+
+  @Test
+  void aCrlThatIsOvertakenIsMadeAgain() {
+    X509Certificate one = issue("one");
+    X509Certificate two = issue("two");
+    ring.overtaker = () -> done(revoke(ca, two, RevocationReason.SUPERSEDED));
+    RevocationList crl = done(revoke(ca, one, RevocationReason.SUPERSEDED).pendingFile(directory.resolve("p")));
+    assertThat(crl.entries()).extracting(Revocation::serial).containsExactly(two.getSerialNumber(), one.getSerialNumber());
+  }
+
+  @Test
+  void aWaitingCrlThatIsOvertakenIsCancelled() throws Exception {
+    X509Certificate one = issue("one");
+    CaOperation<RevocationList> waiting = revoke(ca, one, RevocationReason.SUPERSEDED).pendingFile(directory.resolve("p"));
+    ring.approving = false;
+    String id = waiting.run(Duration.ZERO).status().orElseThrow().id();
+    ring.approving = true;
+    done(revoke(ca, issue("two"), RevocationReason.SUPERSEDED));
+    assertThat(done(waiting).entries()).hasSize(2);
+    assertThat(ring.cancelled).containsExactly(id);
+  }
+
+  @Test
+  void aPublishedCrlIsFollowedIfTheRingLostIt() {
+    RevocationList published = done(revoke(ca, issue("one"), RevocationReason.SUPERSEDED));
+    ring.stored.remove("/v1/keys/ca/crl");
+    RevocationList next = done(ca.crl(CrlOptions.DEFAULT.withPublished(published)));
+    assertThat(next.number()).isEqualTo(2);
+    assertThat(next.entries()).hasSize(1);
+  }
+
+  @Test
+  void anExpiredEntryStaysForOneMoreCrl() {
+    done(revoke(ca, issue("one"), RevocationReason.SUPERSEDED));
+    CrlOptions dropping = CrlOptions.DEFAULT.withDropExpired(true);
+    assertThat(done(on("ca", 91).crl(dropping)).entries()).hasSize(1);
+    assertThat(done(on("ca", 92).crl(CrlOptions.DEFAULT)).entries()).hasSize(1);
+    assertThat(done(on("ca", 93).crl(dropping)).entries()).isEmpty();
+  }
+
+  @Test
+  void whatAnotherKeySignedIsNotBelieved() {
+    CertificateAuthority sub = on("sub", 0);
+    X509Certificate foreign = done(sub.init("CN=Root", WEEK, OptionalInt.empty()));
+    done(sub.crl(CrlOptions.DEFAULT));
+    ring.stored.put("/v1/keys/ca/certificates/a", Map.of("certificate", Der.of(root)));
+    distrusted(() -> ca.certificate(BigInteger.TEN));
+    distrusted(() -> ca.list(issued -> {}));
+    ring.stored.put("/v1/keys/ca/certificates/a", Map.of("certificate", Der.of(foreign)));
+    distrusted(() -> ca.list(issued -> {}));
+    for (String resource : List.of("crl", "chain")) {
+      ring.stored.put("/v1/keys/ca/" + resource, ring.stored.get("/v1/keys/sub/" + resource));
+    }
+    distrusted(ca::newestCrl);
+    distrusted(ca::chain);
+  }
+
+  @Test
+  void aResponseIsDueWhenItIsMissingOldOrWrong() throws Exception {
+    X509Certificate one = issue("one");
+    X509Certificate two = issue("two");
+    Map<BigInteger, Optional<Octets>> files = new HashMap<>();
+    Duration margin = Duration.ofDays(3);
+    List<X509Certificate> due = ca.ocspDue(serial -> Optional.empty(), margin);
+    assertThat(due).containsExactlyInAnyOrder(one, two);
+    done(ca.ocsp(due, WEEK)).forEach(response -> files.put(response.serial(), Optional.of(response.encoded())));
+    assertThat(ca.ocspDue(files::get, margin)).isEmpty();
+    assertThat(on("ca", 5).ocspDue(files::get, margin)).hasSize(2);
+    done(revoke(ca, two, RevocationReason.SUPERSEDED));
+    assertThat(ca.ocspDue(files::get, margin)).containsExactly(two);
+    assertThat(on("ca", 91).ocspDue(files::get, margin)).isEmpty();
+    refused("has expired", () -> done(on("ca", 91).ocsp(due, WEEK)));
+  }
+
+  @Test
+  void aWaitingGoodResponseIsDroppedAfterARevocation() throws Exception {
+    X509Certificate one = issue("one");
+    CaOperation<List<OcspResponse>> waiting = ca.ocsp(List.of(one), WEEK).pendingFile(directory.resolve("p"));
+    ring.approving = false;
+    waiting.run(Duration.ZERO);
+    ring.approving = true;
+    done(revoke(ca, one, RevocationReason.SUPERSEDED));
+    BasicOCSPResp response = (BasicOCSPResp) new OCSPResp(done(waiting).get(0).encoded().toByteArray()).getResponseObject();
+    assertThat(response.getResponses()[0].getCertStatus()).isInstanceOf(RevokedStatus.class);
+    assertThat(ring.cancelled).hasSize(1);
+  }
+
+  private CertificateAuthority on(String key, int day) {
+    return new CertificateAuthority(ring, key, Clock.fixed(START.plus(Duration.ofDays(day)), ZoneOffset.UTC), random, () -> {});
+  }
+
+  private X509Certificate issue(String host) {
+    return done(ca.issue(KEY.withSubject("CN=" + host + ".example.com"), SERVER)).get(0);
+  }
+
+  private static CaOperation<RevocationList> revoke(CertificateAuthority by, X509Certificate certificate, RevocationReason reason) {
+    return by.revoke(List.of(certificate), List.of(), reason, CrlOptions.DEFAULT);
+  }
+
+  private static <T> T done(CaOperation<T> operation) {
+    try {
+      return operation.run(Duration.ZERO).value().orElseThrow();
+    } catch (IOException | InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static void refused(String reason, ThrowingCallable call) {
+    assertThatThrownBy(call).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(reason);
+  }
+
+  private static void distrusted(ThrowingCallable call) {
+    assertThatThrownBy(call).isInstanceOfSatisfying(ClientException.class, e -> assertThat(e.code()).isEqualTo("bad-signature"));
+  }
+}
