@@ -2,6 +2,7 @@ package io.countersign.deploy.client;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.Card;
+import io.countersign.client.ca.internal.CrlAnswer;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
@@ -13,6 +14,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One approver's inbox ({@code /v1/inbox}). Their card signs each call, over a fresh challenge from
@@ -87,6 +89,18 @@ public final class Inbox {
   /** Returns the document, which the caller must check against the request's digest. */
   public Octets content(String id) throws InterruptedException {
     return Octets.of(call(PATH + "/" + id + "/content", "", Duration.ZERO));
+  }
+
+  /** Returns the newest CRL of a request's key, if there is one. The caller must verify it. */
+  public Optional<Octets> newestCrl(String id) throws InterruptedException {
+    try {
+      return Optional.of(CrlAnswer.read(call(PATH + "/" + id + "/crl", "", Duration.ZERO)));
+    } catch (ApiException e) {
+      if (e.status() == 404) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   /**

@@ -154,6 +154,11 @@ final class Approver implements AutoCloseable {
     return content;
   }
 
+  /** Fetches the newest CRL of a request's key, unverified. */
+  Optional<Octets> newestCrl(VerifiedRequest asked) throws InterruptedException {
+    return inbox.newestCrl(asked.signed().id().hex());
+  }
+
   @Override
   public void close() {
     card.close();

@@ -7,7 +7,9 @@ import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.file.InputFile;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.MandateReview;
+import io.countersign.deploy.review.internal.CrlReview;
 import io.countersign.deploy.review.internal.Review;
+import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -79,7 +81,7 @@ final class DocumentOptions {
    * @param content the document, already checked against the request
    */
   Review review(Approver person, Approver.VerifiedRequest asked, Optional<Octets> content)
-      throws IOException {
+      throws IOException, InterruptedException {
     SigningRequest request = asked.signed().request();
     boolean copies = !document.isEmpty() && !isGiven();
     if (copies && (content.isEmpty() || !request.purpose().equals(Batch.PURPOSE))) {
@@ -97,6 +99,9 @@ final class DocumentOptions {
           .map(bytes -> Review.of(person.ring(), request, bytes, full))
           .orElseGet(() -> Review.unseen("too large to show"))
           .noting(checked);
+    }
+    if (content.isPresent() && request.purpose().equals(ContentKind.CRL.purpose())) {
+      return CrlReview.of(person.ring(), request, content.get(), person.newestCrl(asked), full);
     }
     return content
         .map(bytes -> Review.of(person.ring(), request, bytes, full))

@@ -1,0 +1,81 @@
+package io.countersign.deploy.review.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.SecureRandom;
+import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
+import java.util.Date;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.CRLNumber;
+import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.asn1.x509.CertificateList;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.cert.X509v2CRLBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.junit.jupiter.api.Test;
+
+class CrlReviewTest {
+  private static final KeyPair KEY = key();
+
+  @Test
+  void showsWhatIsNew() throws Exception {
+    Review review = review(crl(2, 1, 101, CRLReason.superseded), Optional.of(signed(crl(1, 1, 100, CRLReason.superseded))));
+    assertThat(review.title()).endsWith("entries: 101 (new: 1, changed: 0, dropped: 0)");
+    assertThat(review.body()).anyMatch(line -> line.startsWith("newly revoked: serial 0x65,")).noneMatch(line -> line.contains("0x64"));
+    assertThat(review.warnings()).isEmpty();
+    assertThat(review.cut()).isTrue();
+  }
+
+  @Test
+  void warnsOfDroppedEntriesAndAGap() throws Exception {
+    Review review = review(crl(5, 2, 3, CRLReason.keyCompromise), Optional.of(signed(crl(1, 1, 3, CRLReason.superseded))));
+    assertThat(review.title()).endsWith("(new: 0, changed: 2, dropped: 1)");
+    assertThat(review.body()).contains("no longer revoked: serial 0x1");
+    assertThat(String.join("\n", review.warnings())).contains("drops entries", "does not directly follow CRL 1");
+  }
+
+  @Test
+  void showsTheLastEntriesIfThePreviousCrlIsForged() throws Exception {
+    byte[] forged = crl(1, 1, 100, CRLReason.superseded).getEncoded();
+    forged[forged.length - 1] ^= 1;
+    Review review = review(crl(2, 1, 100, CRLReason.superseded), Optional.of(Octets.of(forged)));
+    assertThat(review.warnings()).singleElement().asString().contains("not signed by this key");
+    assertThat(review.body()).anyMatch(line -> line.startsWith("revoked: serial 0x64,")).contains("revoked: ... and 80 more");
+  }
+
+  private static Review review(CertificateList crl, Optional<Octets> previous) throws Exception {
+    return CrlReview.of((RSAPublicKey) KEY.getPublic(), Octets.of(crl.getTBSCertList().getEncoded()), previous, false).orElseThrow();
+  }
+
+  private static Octets signed(CertificateList crl) throws Exception {
+    return Octets.of(crl.getEncoded());
+  }
+
+  private static CertificateList crl(int number, int first, int last, int reason) throws Exception {
+    Date time = Date.from(Instant.parse("2030-01-01T00:00:00Z"));
+    X509v2CRLBuilder builder = new X509v2CRLBuilder(new X500Name("CN=Root"), time);
+    IntStream.rangeClosed(first, last).forEach(serial -> builder.addCRLEntry(BigInteger.valueOf(serial), time, reason));
+    builder.addExtension(Extension.cRLNumber, false, new CRLNumber(BigInteger.valueOf(number)));
+    return builder.build(new JcaContentSignerBuilder("SHA256withRSA").build(KEY.getPrivate())).toASN1Structure();
+  }
+
+  private static KeyPair key() {
+    try {
+      SecureRandom random = SecureRandom.getInstance("SHA1PRNG");
+      random.setSeed(1);
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+      generator.initialize(2048, random);
+      return generator.generateKeyPair();
+    } catch (GeneralSecurityException e) {
+      throw new AssertionError(e);
+    }
+  }
+}
