@@ -2,6 +2,7 @@ package io.countersign.deploy.cli;
 
 import io.countersign.deploy.cli.internal.admin.AdminCommands;
 import io.countersign.deploy.cli.internal.audit.AuditCommands;
+import io.countersign.deploy.cli.internal.ca.CaCommands;
 import io.countersign.deploy.cli.internal.card.CardCommands;
 import io.countersign.deploy.cli.internal.ceremony.CeremonyCommands;
 import io.countersign.deploy.cli.internal.ceremony.JoinCommand;
@@ -81,6 +82,7 @@ public final class CountersignCommand implements Runnable {
                   VerifyCommand.class,
                   GrantCommand.class,
                   CombineCommand.class,
+                  CaCommands.class,
                   Pkcs11Commands.class,
                   KeyCommands.class)),
           new Group(

@@ -77,7 +77,8 @@ final class CaDatabase {
   }
 
   Optional<X509Certificate> certificate(BigInteger serial) throws InterruptedException {
-    Optional<X509Certificate> found = get("certificates/" + serial.toString(16)).map(this::verified);
+    Optional<X509Certificate> found =
+        get("certificates/" + serial.toString(16)).map(this::verified);
     if (found.isPresent() && !found.get().getSerialNumber().equals(serial)) {
       throw invalid("a certificate with another serial number");
     }

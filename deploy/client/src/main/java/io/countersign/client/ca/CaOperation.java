@@ -136,20 +136,23 @@ public final class CaOperation<T> {
 
   /** Returns the frozen request, unless there is none or it is outdated. */
   private Optional<PendingFile> resume() throws IOException, InterruptedException {
-    Optional<PendingFile> found = file.isPresent() ? PendingFile.read(file.get()) : Optional.empty();
+    Optional<PendingFile> found =
+        file.isPresent() ? PendingFile.read(file.get()) : Optional.empty();
     if (found.isEmpty()) {
       return found;
     }
     found.get().requireSubject(plan.subject(), file.get());
     String id = ring.id(key.name(), found.get(), file.get());
     Optional<Answer> state = ring.status(id);
-    Optional<String> why = plan.outdated(found.get().items(), state.filter(Answer::isSigned).isPresent());
+    Optional<String> why =
+        plan.outdated(found.get().items(), state.filter(Answer::isSigned).isPresent());
     if (why.isEmpty()) {
       return found;
     }
     // It may have been signed between the two questions, and be what made the change.
     state = ring.status(id);
-    if (state.filter(Answer::isSigned).isPresent() && plan.outdated(found.get().items(), true).isEmpty()) {
+    if (state.filter(Answer::isSigned).isPresent()
+        && plan.outdated(found.get().items(), true).isEmpty()) {
       return found;
     }
     if (state.isPresent() && !state.get().status().hasEnded()) {
@@ -162,7 +165,9 @@ public final class CaOperation<T> {
 
   private PendingFile freeze() throws IOException, InterruptedException {
     List<Prepared> items = plan.prepare(notes);
-    PendingFile frozen = new PendingFile(plan.subject(), ring.request(key.name(), toBeSigned(items), options), items);
+    PendingFile frozen =
+        new PendingFile(
+            plan.subject(), ring.request(key.name(), toBeSigned(items), options), items);
     if (file.isPresent()) {
       frozen.create(file.get());
     }
@@ -200,7 +205,11 @@ public final class CaOperation<T> {
     for (int i = 0; i < items.size(); i++) {
       Answer answer = answers.get(Math.min(i, answers.size() - 1));
       signatures.add(
-          answer.verified(key.publicKey(), items.get(i).toBeSigned()).signature().orElseThrow().toByteArray());
+          answer
+              .verified(key.publicKey(), items.get(i).toBeSigned())
+              .signature()
+              .orElseThrow()
+              .toByteArray());
     }
     T value = plan.finish(items, signatures, notes);
     sink.accept(value);

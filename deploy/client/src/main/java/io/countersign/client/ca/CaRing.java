@@ -41,7 +41,11 @@ interface CaRing {
    * @return a signed answer for each item, or else the one answer that says why not
    */
   List<Answer> run(
-      String request, List<ToBeSigned> items, SigningOptions options, Duration wait, Consumer<Answer> seen)
+      String request,
+      List<ToBeSigned> items,
+      SigningOptions options,
+      Duration wait,
+      Consumer<Answer> seen)
       throws InterruptedException;
 
   /** Returns the state of a request, unless the coordinator does not know it. */

@@ -74,11 +74,13 @@ public final class CertificateAuthority implements AutoCloseable {
    * @param key the name of the CA's key
    * @throws IOException naming the file that cannot be used, and why
    */
-  public static CertificateAuthority open(Path clientConf, String key) throws IOException, InterruptedException {
+  public static CertificateAuthority open(Path clientConf, String key)
+      throws IOException, InterruptedException {
     RingAccess access = RingAccess.open(clientConf);
     try {
       access.refresh();
-      return new CertificateAuthority(new RemoteRing(access), key, Clock.systemUTC(), new SecureRandom(), access::close);
+      return new CertificateAuthority(
+          new RemoteRing(access), key, Clock.systemUTC(), new SecureRandom(), access::close);
     } catch (IOException | InterruptedException | RuntimeException e) {
       access.close();
       throw e;
@@ -101,9 +103,12 @@ public final class CertificateAuthority implements AutoCloseable {
    * @param subject such as {@code CN=Example Root,O=Example,C=DE} (RFC 4514)
    * @param pathLength how many levels of CAs may follow; any number if empty
    */
-  public CaOperation<X509Certificate> init(String subject, Duration lifetime, OptionalInt pathLength) {
+  public CaOperation<X509Certificate> init(
+      String subject, Duration lifetime, OptionalInt pathLength) {
     return operation(
-        "x509", new RootPlan(database, Optional.of(Names.subject(subject)), lifetime, pathLength, serial(), clock));
+        "x509",
+        new RootPlan(
+            database, Optional.of(Names.subject(subject)), lifetime, pathLength, serial(), clock));
   }
 
   /**
@@ -112,7 +117,8 @@ public final class CertificateAuthority implements AutoCloseable {
    * @param pathLength unchanged if empty
    */
   public CaOperation<X509Certificate> renew(Duration lifetime, OptionalInt pathLength) {
-    return operation("x509", new RootPlan(database, Optional.empty(), lifetime, pathLength, serial(), clock));
+    return operation(
+        "x509", new RootPlan(database, Optional.empty(), lifetime, pathLength, serial(), clock));
   }
 
   /** Makes a PKCS#10 request in DER for this key, for another CA to certify. */
@@ -134,7 +140,8 @@ public final class CertificateAuthority implements AutoCloseable {
     requirePurpose("x509");
     Issuer next = Issuer.of(key, certificates);
     if (next.notAfter().isBefore(clock.instant())) {
-      throw new IllegalArgumentException("the chain expired at " + next.notAfter() + ": ask the parent for a new one");
+      throw new IllegalArgumentException(
+          "the chain expired at " + next.notAfter() + ": ask the parent for a new one");
     }
     Optional<Issuer> present = rename ? Optional.empty() : database.findIssuer();
     if (present.isPresent() && !present.get().name().equals(next.name())) {
@@ -160,7 +167,8 @@ public final class CertificateAuthority implements AutoCloseable {
    * Issues a certificate. The result is that certificate, followed by this CA's chain. An
    * intermediate for a key of this ring becomes that key's chain, if it has none.
    */
-  public CaOperation<List<X509Certificate>> issue(CertificateRequest request, CertificateOptions options) {
+  public CaOperation<List<X509Certificate>> issue(
+      CertificateRequest request, CertificateOptions options) {
     return operation("x509", new IssuePlan(ring, database, request, options, serial(), clock));
   }
 
@@ -177,7 +185,10 @@ public final class CertificateAuthority implements AutoCloseable {
    * @param serials further certificates, by serial number
    */
   public CaOperation<RevocationList> revoke(
-      Collection<X509Certificate> certificates, Collection<BigInteger> serials, RevocationReason reason, CrlOptions options) {
+      Collection<X509Certificate> certificates,
+      Collection<BigInteger> serials,
+      RevocationReason reason,
+      CrlOptions options) {
     Set<BigInteger> proven = new HashSet<>();
     for (X509Certificate certificate : certificates) {
       requireIssued(certificate);
@@ -197,7 +208,10 @@ public final class CertificateAuthority implements AutoCloseable {
   }
 
   private CaOperation<RevocationList> crl(
-      SortedSet<BigInteger> serials, Set<BigInteger> proven, RevocationReason reason, CrlOptions options) {
+      SortedSet<BigInteger> serials,
+      Set<BigInteger> proven,
+      RevocationReason reason,
+      CrlOptions options) {
     if (options.published().isPresent() && !key.signed(options.published().get().encoded())) {
       throw new IllegalArgumentException("the published CRL is not one of key " + key.name());
     }
@@ -229,7 +243,9 @@ public final class CertificateAuthority implements AutoCloseable {
     Optional<RevocationList> crl = database.newestCrl();
     database.forEachCertificate(
         certificate ->
-            action.accept(new IssuedCertificate(certificate, crl.flatMap(list -> list.find(certificate.getSerialNumber())))));
+            action.accept(
+                new IssuedCertificate(
+                    certificate, crl.flatMap(list -> list.find(certificate.getSerialNumber())))));
   }
 
   /**
@@ -239,10 +255,12 @@ public final class CertificateAuthority implements AutoCloseable {
    * @param certificates at most {@link #MAX_OCSP_RESPONSES}, none expired
    * @param lifetime the time from each response's this-update to its next update
    */
-  public CaOperation<List<OcspResponse>> ocsp(List<X509Certificate> certificates, Duration lifetime) {
+  public CaOperation<List<OcspResponse>> ocsp(
+      List<X509Certificate> certificates, Duration lifetime) {
     Certificates.requireLifetime(lifetime);
     if (certificates.size() > MAX_OCSP_RESPONSES) {
-      throw new IllegalArgumentException("one batch has at most " + MAX_OCSP_RESPONSES + " responses");
+      throw new IllegalArgumentException(
+          "one batch has at most " + MAX_OCSP_RESPONSES + " responses");
     }
     certificates.forEach(this::requireIssued);
     return operation("ocsp", new OcspPlan(database, List.copyOf(certificates), lifetime, clock));
@@ -254,7 +272,8 @@ public final class CertificateAuthority implements AutoCloseable {
    * @param responses returns the present response for a serial number, if there is one
    * @param margin a response that has the right status is kept if it lasts at least this long
    */
-  public List<X509Certificate> ocspDue(Function<BigInteger, Optional<Octets>> responses, Duration margin)
+  public List<X509Certificate> ocspDue(
+      Function<BigInteger, Optional<Octets>> responses, Duration margin)
       throws InterruptedException {
     Issuer issuer = database.issuer();
     Instant now = clock.instant();
@@ -268,7 +287,10 @@ public final class CertificateAuthority implements AutoCloseable {
               && responses
                   .apply(serial)
                   .flatMap(response -> OcspResponses.verified(key, response.toByteArray()))
-                  .filter(data -> OcspResponses.isCurrent(issuer, data, serial, issued.revocation(), now.plus(margin)))
+                  .filter(
+                      data ->
+                          OcspResponses.isCurrent(
+                              issuer, data, serial, issued.revocation(), now.plus(margin)))
                   .isEmpty()) {
             due.add(certificate);
           }
@@ -320,6 +342,7 @@ public final class CertificateAuthority implements AutoCloseable {
             () ->
                 new IllegalArgumentException(
                     "the ring has no key '%s'; it has %s"
-                        .formatted(Name.printable(name), keys.stream().map(RingKey::name).toList())));
+                        .formatted(
+                            Name.printable(name), keys.stream().map(RingKey::name).toList())));
   }
 }

@@ -29,7 +29,8 @@ public record CertificateOptions(
     crlUrls = List.copyOf(crlUrls);
     ocspUrls = List.copyOf(ocspUrls);
     issuerUrls = List.copyOf(issuerUrls);
-    if (profile != Profile.INTERMEDIATE && (pathLength.isPresent() || !permittedDomains.isEmpty())) {
+    if (profile != Profile.INTERMEDIATE
+        && (pathLength.isPresent() || !permittedDomains.isEmpty())) {
       throw new IllegalArgumentException(
           "a path length and permitted domains apply only to the profile intermediate");
     }
@@ -51,10 +52,12 @@ public record CertificateOptions(
   }
 
   public CertificateOptions withPermittedDomains(List<String> value) {
-    return new CertificateOptions(profile, lifetime, pathLength, value, crlUrls, ocspUrls, issuerUrls);
+    return new CertificateOptions(
+        profile, lifetime, pathLength, value, crlUrls, ocspUrls, issuerUrls);
   }
 
   public CertificateOptions withUrls(List<String> crl, List<String> ocsp, List<String> issuer) {
-    return new CertificateOptions(profile, lifetime, pathLength, permittedDomains, crl, ocsp, issuer);
+    return new CertificateOptions(
+        profile, lifetime, pathLength, permittedDomains, crl, ocsp, issuer);
   }
 }

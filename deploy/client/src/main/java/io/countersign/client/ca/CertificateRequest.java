@@ -63,15 +63,19 @@ public final class CertificateRequest {
     try {
       csr = new PKCS10CertificationRequest(der);
       GeneralNames names =
-          GeneralNames.fromExtensions(csr.getRequestedExtensions(), Extension.subjectAlternativeName);
+          GeneralNames.fromExtensions(
+              csr.getRequestedExtensions(), Extension.subjectAlternativeName);
       request =
           new CertificateRequest(
               csr.getSubjectPublicKeyInfo(),
               csr.getSubject(),
-              names == null ? List.of() : Arrays.stream(names.getNames()).map(Names::text).toList());
+              names == null
+                  ? List.of()
+                  : Arrays.stream(names.getNames()).map(Names::text).toList());
     } catch (IOException | RuntimeException e) {
       // Bouncy Castle reports a wrong structure with many unchecked types.
-      throw new IllegalArgumentException("it is not a PKCS#10 certificate request, or is damaged", e);
+      throw new IllegalArgumentException(
+          "it is not a PKCS#10 certificate request, or is damaged", e);
     }
     if (!isSigned(csr, SubjectKeys.checked(request.key))) {
       throw new IllegalArgumentException(
@@ -84,7 +88,10 @@ public final class CertificateRequest {
   private static boolean isSigned(PKCS10CertificationRequest csr, PublicKey key) {
     try {
       return csr.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key));
-    } catch (PKCSException | OperatorCreationException | RuntimeOperatorException | IllegalStateException e) {
+    } catch (PKCSException
+        | OperatorCreationException
+        | RuntimeOperatorException
+        | IllegalStateException e) {
       return false;
     }
   }

@@ -61,11 +61,17 @@ final class Certificates {
   }
 
   static byte[] root(
-      CaKey key, X500Name subject, Duration lifetime, OptionalInt pathLength, BigInteger serial, Instant now) {
+      CaKey key,
+      X500Name subject,
+      Duration lifetime,
+      OptionalInt pathLength,
+      BigInteger serial,
+      Instant now) {
     requireNamed(subject);
     List<Extension> extensions = caExtensions(pathLength);
     extensions.add(subjectKeyIdentifier(key.info()));
-    return encode(subject, subject, key.info(), serial, Validity.of(backdated(now), lifetime), extensions);
+    return encode(
+        subject, subject, key.info(), serial, Validity.of(backdated(now), lifetime), extensions);
   }
 
   /**
@@ -75,9 +81,11 @@ final class Certificates {
     requireNamed(subject);
     DERSet attributes = new DERSet();
     if (ca) {
-      Extensions wanted = new Extensions(caExtensions(OptionalInt.empty()).toArray(Extension[]::new));
+      Extensions wanted =
+          new Extensions(caExtensions(OptionalInt.empty()).toArray(Extension[]::new));
       attributes =
-          new DERSet(new Attribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, new DERSet(wanted)));
+          new DERSet(
+              new Attribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, new DERSet(wanted)));
     }
     return Der.of(new CertificationRequestInfo(subject, key.info(), attributes));
   }
@@ -86,14 +94,23 @@ final class Certificates {
    * @param inherited the name constraints of an intermediate whose options have none
    */
   static byte[] issued(
-      Issuer issuer, Optional<NameConstraints> inherited, CertificateRequest request, CertificateOptions options, BigInteger serial, Instant now) {
+      Issuer issuer,
+      Optional<NameConstraints> inherited,
+      CertificateRequest request,
+      CertificateOptions options,
+      BigInteger serial,
+      Instant now) {
     X500Name subject = request.subjectName();
     Names.requireWellFormed(subject);
     require(
         !request.key().equals(issuer.key().info()),
-        "the subject's key is the CA's own: certify another key, or renew a root with 'ca init --renew'");
+        "the subject's key is the CA's own: certify another key, or renew a root with 'ca init"
+            + " --renew'");
     require(!subject.equals(issuer.name()), "the subject has the CA's own name: give it another");
-    List<Extension> extensions = options.profile() == Profile.INTERMEDIATE ? intermediate(issuer, inherited, options) : leaf(request, options.profile());
+    List<Extension> extensions =
+        options.profile() == Profile.INTERMEDIATE
+            ? intermediate(issuer, inherited, options)
+            : leaf(request, options.profile());
     List<GeneralName> names = names(request, options.profile());
     names.forEach(name -> issuer.requirePermitted(name, Names.text(name)));
     if (subject.size() > 0) {
@@ -106,7 +123,8 @@ final class Certificates {
     extensions.add(subjectKeyIdentifier(request.key()));
     extensions.add(issuer.authorityKeyIdentifier());
     extensions.addAll(locations(options));
-    return encode(issuer.name(), subject, request.key(), serial, validity(issuer, options, now), extensions);
+    return encode(
+        issuer.name(), subject, request.key(), serial, validity(issuer, options, now), extensions);
   }
 
   private static Validity validity(Issuer issuer, CertificateOptions options, Instant now) {
@@ -134,7 +152,8 @@ final class Certificates {
     return new ArrayList<>(
         List.of(
             Der.extension(Extension.basicConstraints, true, new BasicConstraints(false)),
-            Der.extension(Extension.keyUsage, true, profile.keyUsage(SubjectKeys.isRsa(request.key()))),
+            Der.extension(
+                Extension.keyUsage, true, profile.keyUsage(SubjectKeys.isRsa(request.key()))),
             // Critical for time stamps: RFC 3161, section 2.3.
             Der.extension(
                 Extension.extendedKeyUsage,
@@ -142,7 +161,8 @@ final class Certificates {
                 new ExtendedKeyUsage(profile.extendedKeyUsage().orElseThrow()))));
   }
 
-  private static List<Extension> intermediate(Issuer issuer, Optional<NameConstraints> inherited, CertificateOptions options) {
+  private static List<Extension> intermediate(
+      Issuer issuer, Optional<NameConstraints> inherited, CertificateOptions options) {
     int pathLength = options.pathLength().orElse(0);
     require(
         issuer.pathLength() > 0,
@@ -152,11 +172,17 @@ final class Certificates {
         "the CA's chain allows a path length of at most " + (issuer.pathLength() - 1));
     List<Extension> extensions = caExtensions(OptionalInt.of(pathLength));
     if (options.permittedDomains().isEmpty()) {
-      inherited.ifPresent(constraints -> extensions.add(Der.extension(Extension.nameConstraints, true, constraints)));
+      inherited.ifPresent(
+          constraints ->
+              extensions.add(Der.extension(Extension.nameConstraints, true, constraints)));
     } else {
       GeneralSubtree[] permitted =
-          options.permittedDomains().stream().map(Names::domain).map(GeneralSubtree::new).toArray(GeneralSubtree[]::new);
-      extensions.add(Der.extension(Extension.nameConstraints, true, new NameConstraints(permitted, null)));
+          options.permittedDomains().stream()
+              .map(Names::domain)
+              .map(GeneralSubtree::new)
+              .toArray(GeneralSubtree[]::new);
+      extensions.add(
+          Der.extension(Extension.nameConstraints, true, new NameConstraints(permitted, null)));
     }
     return extensions;
   }
@@ -164,7 +190,9 @@ final class Certificates {
   private static List<Extension> caExtensions(OptionalInt pathLength) {
     require(pathLength.orElse(0) >= 0, "a path length is 0 or more");
     BasicConstraints constraints =
-        pathLength.isPresent() ? new BasicConstraints(pathLength.getAsInt()) : new BasicConstraints(true);
+        pathLength.isPresent()
+            ? new BasicConstraints(pathLength.getAsInt())
+            : new BasicConstraints(true);
     return new ArrayList<>(
         List.of(
             Der.extension(Extension.basicConstraints, true, constraints),
@@ -184,8 +212,13 @@ final class Certificates {
     List<GeneralName> names = texts.stream().map(Names::alternative).distinct().toList();
     if (profile == Profile.SERVER) {
       require(
-          names.stream().anyMatch(name -> name.getTagNo() == GeneralName.dNSName || name.getTagNo() == GeneralName.iPAddress),
-          "a server certificate needs a DNS name or an IP address: add one, such as DNS:www.example.com");
+          names.stream()
+              .anyMatch(
+                  name ->
+                      name.getTagNo() == GeneralName.dNSName
+                          || name.getTagNo() == GeneralName.iPAddress),
+          "a server certificate needs a DNS name or an IP address: add one, such as"
+              + " DNS:www.example.com");
     } else if (profile != Profile.CLIENT || names.isEmpty()) {
       requireNamed(request.subjectName());
     }
@@ -195,9 +228,13 @@ final class Certificates {
   private static List<Extension> locations(CertificateOptions options) {
     List<Extension> extensions = new ArrayList<>();
     if (!options.crlUrls().isEmpty()) {
-      GeneralNames urls = new GeneralNames(options.crlUrls().stream().map(Names::uri).toArray(GeneralName[]::new));
-      DistributionPoint[] points = {new DistributionPoint(new DistributionPointName(urls), null, null)};
-      extensions.add(Der.extension(Extension.cRLDistributionPoints, false, new CRLDistPoint(points)));
+      GeneralNames urls =
+          new GeneralNames(options.crlUrls().stream().map(Names::uri).toArray(GeneralName[]::new));
+      DistributionPoint[] points = {
+        new DistributionPoint(new DistributionPointName(urls), null, null)
+      };
+      extensions.add(
+          Der.extension(Extension.cRLDistributionPoints, false, new CRLDistPoint(points)));
     }
     List<AccessDescription> access = new ArrayList<>();
     for (String url : options.ocspUrls()) {
@@ -217,11 +254,17 @@ final class Certificates {
   }
 
   private static Extension subjectKeyIdentifier(SubjectPublicKeyInfo key) {
-    return Der.extension(Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(CaKey.identifier(key)));
+    return Der.extension(
+        Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(CaKey.identifier(key)));
   }
 
   private static byte[] encode(
-      X500Name issuer, X500Name subject, SubjectPublicKeyInfo key, BigInteger serial, Validity validity, List<Extension> extensions) {
+      X500Name issuer,
+      X500Name subject,
+      SubjectPublicKeyInfo key,
+      BigInteger serial,
+      Validity validity,
+      List<Extension> extensions) {
     V3TBSCertificateGenerator certificate = new V3TBSCertificateGenerator();
     certificate.setSerialNumber(new ASN1Integer(serial));
     certificate.setSignature(Der.SHA256_WITH_RSA);

@@ -13,9 +13,13 @@ import java.util.Optional;
  *     as after a restore from a backup or the import of a key
  */
 public record CrlOptions(
-    Duration lifetime, boolean allowUnknown, boolean dropExpired, Optional<RevocationList> published) {
+    Duration lifetime,
+    boolean allowUnknown,
+    boolean dropExpired,
+    Optional<RevocationList> published) {
   /** Valid for 30 days. */
-  public static final CrlOptions DEFAULT = new CrlOptions(Duration.ofDays(30), false, false, Optional.empty());
+  public static final CrlOptions DEFAULT =
+      new CrlOptions(Duration.ofDays(30), false, false, Optional.empty());
 
   public CrlOptions {
     Certificates.requireLifetime(lifetime);

@@ -55,7 +55,8 @@ final class CrlPlan implements Plan<RevocationList> {
 
   @Override
   public Map<String, String> subject() {
-    String all = serials.stream().map(serial -> serial.toString(16)).collect(Collectors.joining(" "));
+    String all =
+        serials.stream().map(serial -> serial.toString(16)).collect(Collectors.joining(" "));
     return Map.of(
         "the command", serials.isEmpty() ? "ca crl" : "ca revoke",
         "the list of serial numbers", Plan.digest(all.getBytes(StandardCharsets.US_ASCII)),
@@ -79,12 +80,15 @@ final class CrlPlan implements Plan<RevocationList> {
     for (BigInteger serial : serials) {
       Optional<Revocation> earlier = previous.flatMap(crl -> crl.find(serial));
       if (earlier.isEmpty() || reason.replaces(earlier.get().reason())) {
-        added.put(serial, new Revocation(serial, earlier.map(Revocation::time).orElse(thisUpdate), reason));
+        added.put(
+            serial,
+            new Revocation(serial, earlier.map(Revocation::time).orElse(thisUpdate), reason));
       }
     }
     requireIssued(issuer, added.keySet());
     byte[] content =
-        RevocationList.next(issuer, previous, added, expired(), thisUpdate, thisUpdate.plus(options.lifetime()));
+        RevocationList.next(
+            issuer, previous, added, expired(), thisUpdate, thisUpdate.plus(options.lifetime()));
     if (content.length > LargeContent.MAX_BYTES) {
       throw new IllegalArgumentException(
           "the CRL would exceed 8 MiB: drop expired entries with 'ca crl --drop-expired', or revoke"
@@ -144,7 +148,8 @@ final class CrlPlan implements Plan<RevocationList> {
   }
 
   @Override
-  public Optional<String> outdated(List<Prepared> items, boolean signed) throws InterruptedException {
+  public Optional<String> outdated(List<Prepared> items, boolean signed)
+      throws InterruptedException {
     Prepared item = items.get(0);
     if (signed) {
       return Optional.empty();
@@ -153,15 +158,19 @@ final class CrlPlan implements Plan<RevocationList> {
       return Optional.of("another CRL came first");
     }
     Instant nextUpdate = Der.instant(TbsCrl.of(Octets.of(item.content())).fields().getNextUpdate());
-    return nextUpdate.isBefore(clock.instant()) ? Optional.of("its CRL has expired") : Optional.empty();
+    return nextUpdate.isBefore(clock.instant())
+        ? Optional.of("its CRL has expired")
+        : Optional.empty();
   }
 
   /** Returns the signed CRL, or a later one: nobody should publish a CRL that is superseded. */
   @Override
-  public RevocationList finish(List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
+  public RevocationList finish(
+      List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
       throws InterruptedException {
     RevocationList crl =
-        RevocationList.verified(database.key(), Der.signed(items.get(0).content(), signatures.get(0)))
+        RevocationList.verified(
+                database.key(), Der.signed(items.get(0).content(), signatures.get(0)))
             .filter(this::covers)
             .orElseThrow(
                 () ->
@@ -173,13 +182,17 @@ final class CrlPlan implements Plan<RevocationList> {
 
   private boolean covers(RevocationList crl) {
     return serials.stream()
-        .allMatch(serial -> crl.find(serial).filter(entry -> !reason.replaces(entry.reason())).isPresent());
+        .allMatch(
+            serial ->
+                crl.find(serial).filter(entry -> !reason.replaces(entry.reason())).isPresent());
   }
 
   private Optional<RevocationList> newest() throws InterruptedException {
     Optional<RevocationList> stored = database.newestCrl();
     boolean behind =
-        RevocationList.numberAfter(stored).compareTo(RevocationList.numberAfter(options.published())) < 0;
+        RevocationList.numberAfter(stored)
+                .compareTo(RevocationList.numberAfter(options.published()))
+            < 0;
     return behind || stored.isEmpty() ? options.published() : stored;
   }
 }

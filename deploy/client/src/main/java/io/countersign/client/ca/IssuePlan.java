@@ -41,14 +41,20 @@ record IssuePlan(
 
   @Override
   public List<Prepared> prepare(Consumer<String> notes) throws InterruptedException {
-    Optional<NameConstraints> inherited = NameLimits.of(ring.limits(database.key().name())).constraints();
-    byte[] content = Certificates.issued(database.issuer(), inherited, request, options, serial, clock.instant());
+    Optional<NameConstraints> inherited =
+        NameLimits.of(ring.limits(database.key().name())).constraints();
+    byte[] content =
+        Certificates.issued(
+            database.issuer(), inherited, request, options, serial, clock.instant());
     String subject = request.subject().isEmpty() ? request.names().get(0) : request.subject();
-    return List.of(Plan.item(options.profile().label() + " certificate for " + subject, "x509", content, Map.of()));
+    return List.of(
+        Plan.item(
+            options.profile().label() + " certificate for " + subject, "x509", content, Map.of()));
   }
 
   @Override
-  public List<X509Certificate> finish(List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
+  public List<X509Certificate> finish(
+      List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
       throws InterruptedException {
     List<X509Certificate> chain = new ArrayList<>(database.issuer().chain());
     chain.add(0, Der.certificate(Der.signed(items.get(0).content(), signatures.get(0))));

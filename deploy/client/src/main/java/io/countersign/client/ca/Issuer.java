@@ -101,11 +101,17 @@ record Issuer(CaKey key, List<X509Certificate> chain) {
   }
 
   Instant notBefore() {
-    return chain.stream().map(one -> one.getNotBefore().toInstant()).max(Comparator.naturalOrder()).orElseThrow();
+    return chain.stream()
+        .map(one -> one.getNotBefore().toInstant())
+        .max(Comparator.naturalOrder())
+        .orElseThrow();
   }
 
   Instant notAfter() {
-    return chain.stream().map(one -> one.getNotAfter().toInstant()).min(Comparator.naturalOrder()).orElseThrow();
+    return chain.stream()
+        .map(one -> one.getNotAfter().toInstant())
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
   }
 
   /** Returns how many levels of CAs may follow this one. */
@@ -122,7 +128,8 @@ record Issuer(CaKey key, List<X509Certificate> chain) {
     for (X509Certificate certificate : chain) {
       NameConstraints constraints =
           NameConstraints.getInstance(
-              Extensions.getExtensionParsedValue(extensions(certificate), Extension.nameConstraints));
+              Extensions.getExtensionParsedValue(
+                  extensions(certificate), Extension.nameConstraints));
       if (constraints == null) {
         continue;
       }

@@ -52,7 +52,8 @@ final class Names {
         String problem = problem(attribute);
         if (!problem.isEmpty()) {
           throw new IllegalArgumentException(
-              "the subject '%s' is malformed: %s".formatted(Name.printable(text(subject)), problem));
+              "the subject '%s' is malformed: %s"
+                  .formatted(Name.printable(text(subject)), problem));
         }
       }
     }
@@ -87,7 +88,8 @@ final class Names {
     List<String> found = new ArrayList<>();
     for (RDN part : subject.getRDNs()) {
       for (AttributeTypeAndValue attribute : part.getTypesAndValues()) {
-        if (attribute.getType().equals(BCStyle.CN) && attribute.getValue() instanceof ASN1String s) {
+        if (attribute.getType().equals(BCStyle.CN)
+            && attribute.getValue() instanceof ASN1String s) {
           found.add(s.getString());
         }
       }
@@ -115,7 +117,9 @@ final class Names {
       case "email" -> {
         int at = value.indexOf('@');
         require(
-            at > 0 && MAILBOX.matcher(value.substring(0, at)).matches() && isHost(value.substring(at + 1)),
+            at > 0
+                && MAILBOX.matcher(value.substring(0, at)).matches()
+                && isHost(value.substring(at + 1)),
             value,
             "an e-mail address");
         yield new GeneralName(GeneralName.rfc822Name, value);

@@ -16,7 +16,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Signs an OCSP response for each certificate, with the status that the newest CRL gives it. */
-record OcspPlan(CaDatabase database, List<X509Certificate> certificates, Duration lifetime, Clock clock)
+record OcspPlan(
+    CaDatabase database, List<X509Certificate> certificates, Duration lifetime, Clock clock)
     implements Plan<List<OcspResponse>> {
   private static final String SERIAL = "serial";
   private static final String REVOKED = "revoked";
@@ -45,7 +46,8 @@ record OcspPlan(CaDatabase database, List<X509Certificate> certificates, Duratio
       // The CRL may have dropped its entry, and the response would then say "good".
       if (certificate.getNotAfter().toInstant().isBefore(now)) {
         throw new IllegalArgumentException(
-            "'%s' has expired, so the CA gives no status for it".formatted(Issuer.subject(certificate)));
+            "'%s' has expired, so the CA gives no status for it"
+                .formatted(Issuer.subject(certificate)));
       }
       Optional<Revocation> entry = crl.flatMap(list -> list.find(serial));
       if (seen.add(serial)) {
@@ -53,7 +55,8 @@ record OcspPlan(CaDatabase database, List<X509Certificate> certificates, Duratio
             Plan.item(
                 "OCSP response for " + serial.toString(16),
                 "ocsp",
-                OcspResponses.toBeSigned(issuer, serial, entry, thisUpdate, thisUpdate.plus(lifetime)),
+                OcspResponses.toBeSigned(
+                    issuer, serial, entry, thisUpdate, thisUpdate.plus(lifetime)),
                 Map.of(SERIAL, serial.toString(16), REVOKED, "" + entry.isPresent())));
       }
     }
@@ -61,21 +64,24 @@ record OcspPlan(CaDatabase database, List<X509Certificate> certificates, Duratio
   }
 
   @Override
-  public Optional<String> outdated(List<Prepared> items, boolean signed) throws InterruptedException {
+  public Optional<String> outdated(List<Prepared> items, boolean signed)
+      throws InterruptedException {
     Issuer issuer = database.issuer();
     Optional<RevocationList> crl = database.newestCrl();
     for (Prepared item : items) {
       BigInteger serial = serial(item);
       Optional<Revocation> entry = crl.flatMap(list -> list.find(serial));
       if (!OcspResponses.isCurrent(issuer, item.content(), serial, entry, clock.instant())) {
-        return Optional.of("the response for " + serial.toString(16) + " has expired, or its status has changed");
+        return Optional.of(
+            "the response for " + serial.toString(16) + " has expired, or its status has changed");
       }
     }
     return Optional.empty();
   }
 
   @Override
-  public List<OcspResponse> finish(List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
+  public List<OcspResponse> finish(
+      List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
       throws InterruptedException {
     Optional<String> outdated = outdated(items, true);
     if (outdated.isPresent()) {
@@ -86,7 +92,9 @@ record OcspPlan(CaDatabase database, List<X509Certificate> certificates, Duratio
     for (int i = 0; i < items.size(); i++) {
       Prepared item = items.get(i);
       byte[] encoded = OcspResponses.signed(issuer, item.content(), signatures.get(i));
-      responses.add(new OcspResponse(serial(item), Boolean.parseBoolean(item.state(REVOKED)), Octets.of(encoded)));
+      responses.add(
+          new OcspResponse(
+              serial(item), Boolean.parseBoolean(item.state(REVOKED)), Octets.of(encoded)));
     }
     return responses;
   }

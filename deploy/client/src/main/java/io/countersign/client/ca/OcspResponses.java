@@ -2,8 +2,8 @@ package io.countersign.client.ca;
 
 import io.countersign.client.internal.DocumentDigests;
 import java.math.BigInteger;
-import java.time.Instant;
 import java.text.ParseException;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.Optional;
@@ -40,9 +40,14 @@ final class OcspResponses {
   private OcspResponses() {}
 
   static byte[] toBeSigned(
-      Issuer issuer, BigInteger serial, Optional<Revocation> revocation, Instant thisUpdate, Instant nextUpdate) {
+      Issuer issuer,
+      BigInteger serial,
+      Optional<Revocation> revocation,
+      Instant thisUpdate,
+      Instant nextUpdate) {
     DEROctetString keyHash = new DEROctetString(CaKey.identifier(issuer.key().info()));
-    DEROctetString nameHash = new DEROctetString(DocumentDigests.hash("SHA-1", Der.of(issuer.name())).toByteArray());
+    DEROctetString nameHash =
+        new DEROctetString(DocumentDigests.hash("SHA-1", Der.of(issuer.name())).toByteArray());
     SingleResponse answer =
         new SingleResponse(
             new CertID(SHA1, nameHash, keyHash, new ASN1Integer(serial)),
@@ -50,7 +55,9 @@ final class OcspResponses {
             time(thisUpdate),
             time(nextUpdate),
             NO_EXTENSIONS);
-    return Der.of(new ResponseData(new ResponderID(keyHash), time(thisUpdate), new DERSequence(answer), NO_EXTENSIONS));
+    return Der.of(
+        new ResponseData(
+            new ResponderID(keyHash), time(thisUpdate), new DERSequence(answer), NO_EXTENSIONS));
   }
 
   static byte[] signed(Issuer issuer, byte[] toBeSigned, byte[] signature) {
@@ -63,22 +70,29 @@ final class OcspResponses {
     return Der.of(
         new OCSPResponse(
             new OCSPResponseStatus(OCSPResponseStatus.SUCCESSFUL),
-            new ResponseBytes(OCSPObjectIdentifiers.id_pkix_ocsp_basic, new DEROctetString(Der.of(basic)))));
+            new ResponseBytes(
+                OCSPObjectIdentifiers.id_pkix_ocsp_basic, new DEROctetString(Der.of(basic)))));
   }
 
   /**
-   * Returns true if the bytes are what {@link #toBeSigned} makes for this status, with a next update
-   * after the given time.
+   * Returns true if the bytes are what {@link #toBeSigned} makes for this status, with a next
+   * update after the given time.
    */
   static boolean isCurrent(
-      Issuer issuer, byte[] toBeSigned, BigInteger serial, Optional<Revocation> revocation, Instant until) {
+      Issuer issuer,
+      byte[] toBeSigned,
+      BigInteger serial,
+      Optional<Revocation> revocation,
+      Instant until) {
     try {
       SingleResponse answer =
-          SingleResponse.getInstance(ResponseData.getInstance(toBeSigned).getResponses().getObjectAt(0));
+          SingleResponse.getInstance(
+              ResponseData.getInstance(toBeSigned).getResponses().getObjectAt(0));
       Instant thisUpdate = answer.getThisUpdate().getDate().toInstant();
       Instant nextUpdate = answer.getNextUpdate().getDate().toInstant();
       return nextUpdate.isAfter(until)
-          && Arrays.equals(toBeSigned, toBeSigned(issuer, serial, revocation, thisUpdate, nextUpdate));
+          && Arrays.equals(
+              toBeSigned, toBeSigned(issuer, serial, revocation, thisUpdate, nextUpdate));
     } catch (ParseException | RuntimeException e) {
       // Bouncy Castle reports a wrong structure with many unchecked types.
       return false;
@@ -88,7 +102,8 @@ final class OcspResponses {
   /** Returns the signed part of a response, if the key signed it. */
   static Optional<byte[]> verified(CaKey key, byte[] response) {
     try {
-      byte[] basic = OCSPResponse.getInstance(response).getResponseBytes().getResponse().getOctets();
+      byte[] basic =
+          OCSPResponse.getInstance(response).getResponseBytes().getResponse().getOctets();
       return key.signed(basic)
           ? Optional.of(Der.of(BasicOCSPResponse.getInstance(basic).getTbsResponseData()))
           : Optional.empty();

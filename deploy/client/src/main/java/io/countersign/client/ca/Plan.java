@@ -27,14 +27,16 @@ interface Plan<T> {
    *
    * @param signed true if the ring has signed them already
    */
-  default Optional<String> outdated(List<Prepared> items, boolean signed) throws InterruptedException {
+  default Optional<String> outdated(List<Prepared> items, boolean signed)
+      throws InterruptedException {
     return Optional.empty();
   }
 
   /**
    * @param signatures one for each item, verified
    */
-  T finish(List<Prepared> items, List<byte[]> signatures, Consumer<String> notes) throws InterruptedException;
+  T finish(List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
+      throws InterruptedException;
 
   static Prepared item(String name, String purpose, byte[] content, Map<String, String> state) {
     return new Prepared(

@@ -62,11 +62,16 @@ record RemoteRing(RingAccess access) implements CaRing {
 
   @Override
   public List<Answer> run(
-      String request, List<ToBeSigned> items, SigningOptions options, Duration wait, Consumer<Answer> seen)
+      String request,
+      List<ToBeSigned> items,
+      SigningOptions options,
+      Duration wait,
+      Consumer<Answer> seen)
       throws InterruptedException {
     SignedRequest signed = SignedRequest.verified(request, access.ring());
     if (items.size() == 1) {
-      return List.of(access.submitter().run(signed, items.get(0).content(), options.grant(), wait, seen));
+      return List.of(
+          access.submitter().run(signed, items.get(0).content(), options.grant(), wait, seen));
     }
     Batches.Result result = Batches.run(access, signed, items, wait, seen);
     List<Answer> uses = result.uses().stream().flatMap(Optional::stream).toList();

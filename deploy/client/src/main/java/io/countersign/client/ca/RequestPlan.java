@@ -21,7 +21,8 @@ record RequestPlan(CaKey key, X500Name name, String purpose, boolean ca) impleme
   @Override
   public List<Prepared> prepare(Consumer<String> notes) {
     byte[] content = Certificates.request(key, name, ca);
-    return List.of(Plan.item("certificate request of " + Names.text(name), purpose, content, Map.of()));
+    return List.of(
+        Plan.item("certificate request of " + Names.text(name), purpose, content, Map.of()));
   }
 
   @Override

@@ -37,21 +37,25 @@ public final class RevocationList {
     TbsCrl crl = TbsCrl.ofSigned(der);
     TBSCertList list = crl.fields();
     CRLNumber given =
-        CRLNumber.getInstance(Extensions.getExtensionParsedValue(list.getExtensions(), Extension.cRLNumber));
+        CRLNumber.getInstance(
+            Extensions.getExtensionParsedValue(list.getExtensions(), Extension.cRLNumber));
     number = given == null ? BigInteger.ZERO : given.getCRLNumber();
     thisUpdate = Der.instant(list.getThisUpdate());
     nextUpdate = Optional.ofNullable(list.getNextUpdate()).map(Der::instant);
     // Entries share their few distinct times, and parsing a time is slow.
     Map<Object, Instant> times = new LinkedHashMap<>();
-    crl.forEachEntry(entry -> {
-      BigInteger serial = entry.getUserCertificate().getValue();
-      Instant time =
-          times.computeIfAbsent(entry.getRevocationDate(), unused -> Der.instant(entry.getRevocationDate()));
-      CRLReason reason =
-          CRLReason.getInstance(Extensions.getExtensionParsedValue(entry.getExtensions(), Extension.reasonCode));
-      int code = reason == null ? 0 : reason.getValue().intValue();
-      entries.put(serial, new Revocation(serial, time, RevocationReason.of(code)));
-    });
+    crl.forEachEntry(
+        entry -> {
+          BigInteger serial = entry.getUserCertificate().getValue();
+          Instant time =
+              times.computeIfAbsent(
+                  entry.getRevocationDate(), unused -> Der.instant(entry.getRevocationDate()));
+          CRLReason reason =
+              CRLReason.getInstance(
+                  Extensions.getExtensionParsedValue(entry.getExtensions(), Extension.reasonCode));
+          int code = reason == null ? 0 : reason.getValue().intValue();
+          entries.put(serial, new Revocation(serial, time, RevocationReason.of(code)));
+        });
   }
 
   /** Returns empty unless the bytes are a CRL that the key signed. */
@@ -105,17 +109,20 @@ public final class RevocationList {
       Instant thisUpdate,
       Instant nextUpdate) {
     Extension[] extensions = {
-      issuer.authorityKeyIdentifier(), Der.extension(Extension.cRLNumber, false, new CRLNumber(numberAfter(previous)))
+      issuer.authorityKeyIdentifier(),
+      Der.extension(Extension.cRLNumber, false, new CRLNumber(numberAfter(previous)))
     };
     try {
       ByteArrayOutputStream revoked = new ByteArrayOutputStream();
       if (previous.isPresent()) {
-        TbsCrl.ofSigned(previous.get().der).forEachEntry(entry -> {
-          BigInteger serial = entry.getUserCertificate().getValue();
-          if (!added.containsKey(serial) && !dropped.contains(serial)) {
-            revoked.writeBytes(Der.of(entry));
-          }
-        });
+        TbsCrl.ofSigned(previous.get().der)
+            .forEachEntry(
+                entry -> {
+                  BigInteger serial = entry.getUserCertificate().getValue();
+                  if (!added.containsKey(serial) && !dropped.contains(serial)) {
+                    revoked.writeBytes(Der.of(entry));
+                  }
+                });
       }
       added.values().forEach(entry -> revoked.writeBytes(encode(entry)));
 
@@ -148,7 +155,9 @@ public final class RevocationList {
     fields.add(new ASN1Integer(entry.serial()));
     fields.add(Der.time(entry.time()));
     if (entry.reason() != RevocationReason.UNSPECIFIED) {
-      fields.add(new Extensions(Der.extension(Extension.reasonCode, false, CRLReason.lookup(entry.reason().code()))));
+      fields.add(
+          new Extensions(
+              Der.extension(Extension.reasonCode, false, CRLReason.lookup(entry.reason().code()))));
     }
     return Der.of(new DERSequence(fields));
   }

@@ -30,10 +30,14 @@ record RootPlan(
   @Override
   public Map<String, String> subject() {
     return Map.of(
-        "the command", "ca init",
-        "the subject", subjectName.map(Names::text).orElse(""),
-        "the lifetime", lifetime.toString(),
-        "the path length", pathLength.isPresent() ? "" + pathLength.getAsInt() : "");
+        "the command",
+        "ca init",
+        "the subject",
+        subjectName.map(Names::text).orElse(""),
+        "the lifetime",
+        lifetime.toString(),
+        "the path length",
+        pathLength.isPresent() ? "" + pathLength.getAsInt() : "");
   }
 
   @Override
@@ -50,26 +54,30 @@ record RootPlan(
       Issuer issuer = database.issuer();
       if (!database.key().signed(Der.of(issuer.certificate()))) {
         throw new IllegalArgumentException(
-            "key %s is a subordinate CA: renew it with 'ca csr' and 'ca import'".formatted(database.key().name()));
+            "key %s is a subordinate CA: renew it with 'ca csr' and 'ca import'"
+                .formatted(database.key().name()));
       }
       name = issuer.name();
       if (length.isEmpty() && issuer.pathLength() != Integer.MAX_VALUE) {
         length = OptionalInt.of(issuer.pathLength());
       }
     }
-    byte[] content = Certificates.root(database.key(), name, lifetime, length, serial, clock.instant());
+    byte[] content =
+        Certificates.root(database.key(), name, lifetime, length, serial, clock.instant());
     return List.of(Plan.item("root certificate of " + Names.text(name), "x509", content, Map.of()));
   }
 
   @Override
-  public Optional<String> outdated(List<Prepared> items, boolean signed) throws InterruptedException {
+  public Optional<String> outdated(List<Prepared> items, boolean signed)
+      throws InterruptedException {
     return !signed && subjectName.isPresent() && database.findIssuer().isPresent()
         ? Optional.of("the key has a CA certificate now")
         : Optional.empty();
   }
 
   @Override
-  public X509Certificate finish(List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
+  public X509Certificate finish(
+      List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
       throws InterruptedException {
     X509Certificate root = Der.certificate(Der.signed(items.get(0).content(), signatures.get(0)));
     Optional<Issuer> stored = database.findIssuer();

@@ -70,7 +70,8 @@ final class SubjectKeys {
 
   private static boolean isOnCurve(ASN1ObjectIdentifier curve, byte[] point) {
     try {
-      return point.length > 1 && CustomNamedCurves.getByOID(curve).getCurve().decodePoint(point).isValid();
+      return point.length > 1
+          && CustomNamedCurves.getByOID(curve).getCurve().decodePoint(point).isValid();
     } catch (IllegalArgumentException e) {
       return false;
     }

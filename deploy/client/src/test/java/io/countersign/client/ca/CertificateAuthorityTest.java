@@ -37,9 +37,11 @@ import org.junit.jupiter.api.io.TempDir;
 class CertificateAuthorityTest {
   private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
   private static final Duration WEEK = Duration.ofDays(7);
-  private static final CertificateRequest KEY = CertificateRequest.of(new LocalSigner(3).key().publicKey());
+  private static final CertificateRequest KEY =
+      CertificateRequest.of(new LocalSigner(3).key().publicKey());
   private static final CertificateOptions SERVER = CertificateOptions.of(Profile.SERVER);
-  private static final CertificateOptions INTERMEDIATE = CertificateOptions.of(Profile.INTERMEDIATE);
+  private static final CertificateOptions INTERMEDIATE =
+      CertificateOptions.of(Profile.INTERMEDIATE);
 
   @TempDir Path directory;
 
@@ -73,13 +75,15 @@ class CertificateAuthorityTest {
     refused("needs a DNS name", () -> done(ca.issue(KEY.withSubject("CN=Not a host"), SERVER)));
     refused("CA's own name", () -> done(ca.issue(KEY.withSubject("CN=Root"), SERVER)));
     refused("CA's own", () -> done(ca.issue(ca.requestFor("ca").withSubject("CN=a"), SERVER)));
-    refused("subject is empty", () -> done(ca.issue(KEY, CertificateOptions.of(Profile.CODE_SIGNING))));
+    refused(
+        "subject is empty", () -> done(ca.issue(KEY, CertificateOptions.of(Profile.CODE_SIGNING))));
   }
 
   @Test
   void nothingOutlivesTheIssuer() {
     CertificateRequest request = KEY.withSubject("CN=a.example.com");
-    assertThat(done(on("ca", 50).issue(request, SERVER)).get(0).getNotAfter()).isEqualTo(root.getNotAfter());
+    assertThat(done(on("ca", 50).issue(request, SERVER)).get(0).getNotAfter())
+        .isEqualTo(root.getNotAfter());
     refused("outlive", () -> done(ca.issue(request, SERVER.withLifetime(Duration.ofDays(101)))));
     refused("valid only from", () -> done(on("ca", 101).issue(request, SERVER)));
   }
@@ -88,11 +92,14 @@ class CertificateAuthorityTest {
   void aSubordinateOfTheSameRingGetsItsChainAndKeepsToIt() throws Exception {
     CertificateRequest request = ca.requestFor("sub").withSubject("CN=Sub");
     refused("at most 0", () -> done(ca.issue(request, INTERMEDIATE.withPathLength(1))));
-    List<X509Certificate> chain = done(ca.issue(request, INTERMEDIATE.withPermittedDomains(List.of("example.com"))));
+    List<X509Certificate> chain =
+        done(ca.issue(request, INTERMEDIATE.withPermittedDomains(List.of("example.com"))));
     CertificateAuthority sub = on("sub", 0);
     assertThat(sub.chain()).isEqualTo(chain).endsWith(root);
     assertThat(done(sub.issue(KEY.withSubject("CN=a.example.com"), SERVER))).hasSize(3);
-    refused("forbid DNS:a.example.org", () -> done(sub.issue(KEY.withSubject("CN=a.example.org"), SERVER)));
+    refused(
+        "forbid DNS:a.example.org",
+        () -> done(sub.issue(KEY.withSubject("CN=a.example.org"), SERVER)));
     refused("allows no CA below", () -> done(sub.issue(KEY.withSubject("CN=Third"), INTERMEDIATE)));
     refused("is a subordinate", () -> done(sub.renew(WEEK, OptionalInt.empty())));
   }
@@ -107,12 +114,18 @@ class CertificateAuthorityTest {
   @Test
   void importTakesOnlyTheKeysOwnChain() throws Exception {
     CertificateAuthority sub = on("sub", 0);
-    List<X509Certificate> first = done(ca.issue(ca.requestFor("sub").withSubject("CN=Sub"), INTERMEDIATE));
-    List<X509Certificate> second = done(ca.issue(ca.requestFor("sub").withSubject("CN=New"), INTERMEDIATE));
+    List<X509Certificate> first =
+        done(ca.issue(ca.requestFor("sub").withSubject("CN=Sub"), INTERMEDIATE));
+    List<X509Certificate> second =
+        done(ca.issue(ca.requestFor("sub").withSubject("CN=New"), INTERMEDIATE));
     assertThat(sub.chain()).isEqualTo(first);
     refused("no certificate is for key sub", () -> sub.importChain(List.of(root), false));
     refused("did not issue", () -> sub.importChain(List.of(first.get(0), issue("www")), false));
-    refused("not a CA certificate", () -> sub.importChain(done(ca.issue(ca.requestFor("sub").withSubject("CN=a"), SERVER)), true));
+    refused(
+        "not a CA certificate",
+        () ->
+            sub.importChain(
+                done(ca.issue(ca.requestFor("sub").withSubject("CN=a"), SERVER)), true));
     refused("expired", () -> on("sub", 101).importChain(first, false));
     refused("--rename", () -> sub.importChain(second, false));
     assertThat(sub.importChain(List.of(root, second.get(0)), true)).isEqualTo(second);
@@ -125,11 +138,20 @@ class CertificateAuthorityTest {
     ring.approving = false;
     assertThat(ca.issue(request, SERVER).pendingFile(pending).run(Duration.ZERO).value()).isEmpty();
     ring.approving = true;
-    assertThatThrownBy(() -> done(ca.issue(request.withSubject("CN=other"), SERVER).pendingFile(pending)))
+    assertThatThrownBy(
+            () -> done(ca.issue(request.withSubject("CN=other"), SERVER).pendingFile(pending)))
         .isInstanceOf(FormatException.class)
         .hasMessageContaining("the subject changed");
-    CaOperation<List<X509Certificate>> later = on("ca", 3).issue(request, SERVER).pendingFile(pending);
-    assertThatThrownBy(() -> later.run(Duration.ZERO, chain -> { throw new IOException("disk full"); })).hasMessage("disk full");
+    CaOperation<List<X509Certificate>> later =
+        on("ca", 3).issue(request, SERVER).pendingFile(pending);
+    assertThatThrownBy(
+            () ->
+                later.run(
+                    Duration.ZERO,
+                    chain -> {
+                      throw new IOException("disk full");
+                    }))
+        .hasMessage("disk full");
     assertThat(done(later).get(0).getNotBefore().toInstant()).isBefore(START);
     assertThat(ring.requestKeys).hasSize(2);
     assertThat(pending).doesNotExist();
@@ -140,20 +162,33 @@ class CertificateAuthorityTest {
     X509Certificate one = issue("one");
     X509Certificate two = issue("two");
     done(revoke(ca, one, RevocationReason.SUPERSEDED));
-    RevocationList second = done(ca.revoke(List.of(), List.of(two.getSerialNumber()), RevocationReason.UNSPECIFIED, CrlOptions.DEFAULT));
-    X509CRL parsed = (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(second.encoded()));
+    RevocationList second =
+        done(
+            ca.revoke(
+                List.of(),
+                List.of(two.getSerialNumber()),
+                RevocationReason.UNSPECIFIED,
+                CrlOptions.DEFAULT));
+    X509CRL parsed =
+        (X509CRL)
+            CertificateFactory.getInstance("X.509")
+                .generateCRL(new ByteArrayInputStream(second.encoded()));
     parsed.verify(root.getPublicKey());
     assertThat(List.of(one, two)).allMatch(parsed::isRevoked);
     assertThat(second.number()).isEqualTo(2);
 
     assertThat(revoke(ca, one, RevocationReason.UNSPECIFIED).run(Duration.ZERO).status()).isEmpty();
-    Revocation graver = done(revoke(on("ca", 1), one, RevocationReason.KEY_COMPROMISE)).find(one.getSerialNumber()).orElseThrow();
+    Revocation graver =
+        done(revoke(on("ca", 1), one, RevocationReason.KEY_COMPROMISE))
+            .find(one.getSerialNumber())
+            .orElseThrow();
     assertThat(graver.reason()).isEqualTo(RevocationReason.KEY_COMPROMISE);
     assertThat(graver.time()).isBefore(START);
 
     List<IssuedCertificate> listed = new ArrayList<>();
     ca.list(listed::add);
-    assertThat(listed).containsExactlyInAnyOrder(
+    assertThat(listed)
+        .containsExactlyInAnyOrder(
             new IssuedCertificate(root, Optional.empty()),
             new IssuedCertificate(one, Optional.of(graver)),
             new IssuedCertificate(two, second.find(two.getSerialNumber())));
@@ -166,8 +201,17 @@ class CertificateAuthorityTest {
     refused("not issued by key ca", () -> ca.ocsp(List.of(foreign), WEEK));
     refused("cannot revoke its own", () -> done(revoke(ca, root, RevocationReason.UNSPECIFIED)));
     List<BigInteger> typo = List.of(BigInteger.TEN);
-    refused("serial number a:", () -> done(ca.revoke(List.of(), typo, RevocationReason.UNSPECIFIED, CrlOptions.DEFAULT)));
-    assertThat(done(ca.revoke(List.of(), typo, RevocationReason.UNSPECIFIED, CrlOptions.DEFAULT.withAllowUnknown(true))).entries()).hasSize(1);
+    refused(
+        "serial number a:",
+        () -> done(ca.revoke(List.of(), typo, RevocationReason.UNSPECIFIED, CrlOptions.DEFAULT)));
+    assertThat(
+            done(ca.revoke(
+                    List.of(),
+                    typo,
+                    RevocationReason.UNSPECIFIED,
+                    CrlOptions.DEFAULT.withAllowUnknown(true)))
+                .entries())
+        .hasSize(1);
   }
 
   @Test
@@ -175,14 +219,18 @@ class CertificateAuthorityTest {
     X509Certificate one = issue("one");
     X509Certificate two = issue("two");
     ring.overtaker = () -> done(revoke(ca, two, RevocationReason.SUPERSEDED));
-    RevocationList crl = done(revoke(ca, one, RevocationReason.SUPERSEDED).pendingFile(directory.resolve("p")));
-    assertThat(crl.entries()).extracting(Revocation::serial).containsExactly(two.getSerialNumber(), one.getSerialNumber());
+    RevocationList crl =
+        done(revoke(ca, one, RevocationReason.SUPERSEDED).pendingFile(directory.resolve("p")));
+    assertThat(crl.entries())
+        .extracting(Revocation::serial)
+        .containsExactly(two.getSerialNumber(), one.getSerialNumber());
   }
 
   @Test
   void aWaitingCrlThatIsOvertakenIsCancelled() throws Exception {
     X509Certificate one = issue("one");
-    CaOperation<RevocationList> waiting = revoke(ca, one, RevocationReason.SUPERSEDED).pendingFile(directory.resolve("p"));
+    CaOperation<RevocationList> waiting =
+        revoke(ca, one, RevocationReason.SUPERSEDED).pendingFile(directory.resolve("p"));
     ring.approving = false;
     String id = waiting.run(Duration.ZERO).status().orElseThrow().id();
     ring.approving = true;
@@ -234,7 +282,8 @@ class CertificateAuthorityTest {
     Duration margin = Duration.ofDays(3);
     List<X509Certificate> due = ca.ocspDue(serial -> Optional.empty(), margin);
     assertThat(due).containsExactlyInAnyOrder(one, two);
-    done(ca.ocsp(due, WEEK)).forEach(response -> files.put(response.serial(), Optional.of(response.encoded())));
+    done(ca.ocsp(due, WEEK))
+        .forEach(response -> files.put(response.serial(), Optional.of(response.encoded())));
     assertThat(ca.ocspDue(files::get, margin)).isEmpty();
     assertThat(on("ca", 5).ocspDue(files::get, margin)).hasSize(2);
     done(revoke(ca, two, RevocationReason.SUPERSEDED));
@@ -246,25 +295,30 @@ class CertificateAuthorityTest {
   @Test
   void aWaitingGoodResponseIsDroppedAfterARevocation() throws Exception {
     X509Certificate one = issue("one");
-    CaOperation<List<OcspResponse>> waiting = ca.ocsp(List.of(one), WEEK).pendingFile(directory.resolve("p"));
+    CaOperation<List<OcspResponse>> waiting =
+        ca.ocsp(List.of(one), WEEK).pendingFile(directory.resolve("p"));
     ring.approving = false;
     waiting.run(Duration.ZERO);
     ring.approving = true;
     done(revoke(ca, one, RevocationReason.SUPERSEDED));
-    BasicOCSPResp response = (BasicOCSPResp) new OCSPResp(done(waiting).get(0).encoded().toByteArray()).getResponseObject();
+    BasicOCSPResp response =
+        (BasicOCSPResp)
+            new OCSPResp(done(waiting).get(0).encoded().toByteArray()).getResponseObject();
     assertThat(response.getResponses()[0].getCertStatus()).isInstanceOf(RevokedStatus.class);
     assertThat(ring.cancelled).hasSize(1);
   }
 
   private CertificateAuthority on(String key, int day) {
-    return new CertificateAuthority(ring, key, Clock.fixed(START.plus(Duration.ofDays(day)), ZoneOffset.UTC), random, () -> {});
+    return new CertificateAuthority(
+        ring, key, Clock.fixed(START.plus(Duration.ofDays(day)), ZoneOffset.UTC), random, () -> {});
   }
 
   private X509Certificate issue(String host) {
     return done(ca.issue(KEY.withSubject("CN=" + host + ".example.com"), SERVER)).get(0);
   }
 
-  private static CaOperation<RevocationList> revoke(CertificateAuthority by, X509Certificate certificate, RevocationReason reason) {
+  private static CaOperation<RevocationList> revoke(
+      CertificateAuthority by, X509Certificate certificate, RevocationReason reason) {
     return by.revoke(List.of(certificate), List.of(), reason, CrlOptions.DEFAULT);
   }
 
@@ -277,10 +331,14 @@ class CertificateAuthorityTest {
   }
 
   private static void refused(String reason, ThrowingCallable call) {
-    assertThatThrownBy(call).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(reason);
+    assertThatThrownBy(call)
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(reason);
   }
 
   private static void distrusted(ThrowingCallable call) {
-    assertThatThrownBy(call).isInstanceOfSatisfying(ClientException.class, e -> assertThat(e.code()).isEqualTo("bad-signature"));
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            ClientException.class, e -> assertThat(e.code()).isEqualTo("bad-signature"));
   }
 }

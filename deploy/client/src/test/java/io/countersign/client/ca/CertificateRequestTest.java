@@ -32,13 +32,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CertificateRequestTest {
-  private static final KeyPair RSA = new KeyPair(LocalSigner.MAIN.key().publicKey(), LocalSigner.MAIN.privateKey());
+  private static final KeyPair RSA =
+      new KeyPair(LocalSigner.MAIN.key().publicKey(), LocalSigner.MAIN.privateKey());
 
   @TempDir Path directory;
 
   @Test
   void theSignatureOfEachTypeOfKeyIsVerified() throws Exception {
-    for (byte[] der : List.of(csr(RSA, "SHA256withRSA"), csr(pair("EC", 256), "SHA256withECDSA"), csr(pair("Ed25519", 255), "Ed25519"))) {
+    for (byte[] der :
+        List.of(
+            csr(RSA, "SHA256withRSA"),
+            csr(pair("EC", 256), "SHA256withECDSA"),
+            csr(pair("Ed25519", 255), "Ed25519"))) {
       assertThat(CertificateRequest.parse(der).subject()).isEqualTo("CN=www");
       der[new String(der, US_ASCII).indexOf("www")] = 'x';
       refused("signature does not verify", () -> CertificateRequest.parse(der));
@@ -48,23 +53,63 @@ class CertificateRequestTest {
   @Test
   void weakKeysAreRefused() throws Exception {
     BigInteger modulus = LocalSigner.MAIN.privateKey().getModulus();
-    refused("RSA with 512 bits", () -> CertificateRequest.parse(csr(pair("RSA", 512), "SHA256withRSA")));
+    refused(
+        "RSA with 512 bits",
+        () -> CertificateRequest.parse(csr(pair("RSA", 512), "SHA256withRSA")));
     refused("exponent", () -> rsa(modulus, 3));
     refused("small factor", () -> rsa(modulus.multiply(BigInteger.valueOf(7)), 65537));
     byte[] point = new byte[65];
     point[0] = 4;
-    refused("curve", () -> SubjectKeys.checked(new SubjectPublicKeyInfo(new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, SECObjectIdentifiers.secp192r1), point)));
-    refused("not a point", () -> SubjectKeys.checked(new SubjectPublicKeyInfo(new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, SECObjectIdentifiers.secp256r1), point)));
-    refused("Ed25519 point", () -> SubjectKeys.checked(new SubjectPublicKeyInfo(new AlgorithmIdentifier(EdECObjectIdentifiers.id_Ed25519), new byte[32])));
+    refused(
+        "curve",
+        () ->
+            SubjectKeys.checked(
+                new SubjectPublicKeyInfo(
+                    new AlgorithmIdentifier(
+                        X9ObjectIdentifiers.id_ecPublicKey, SECObjectIdentifiers.secp192r1),
+                    point)));
+    refused(
+        "not a point",
+        () ->
+            SubjectKeys.checked(
+                new SubjectPublicKeyInfo(
+                    new AlgorithmIdentifier(
+                        X9ObjectIdentifiers.id_ecPublicKey, SECObjectIdentifiers.secp256r1),
+                    point)));
+    refused(
+        "Ed25519 point",
+        () ->
+            SubjectKeys.checked(
+                new SubjectPublicKeyInfo(
+                    new AlgorithmIdentifier(EdECObjectIdentifiers.id_Ed25519), new byte[32])));
     refused("unsupported type", () -> CertificateRequest.of(pair("X25519", 255).getPublic()));
   }
 
   @Test
   void malformedNamesAreRefused() {
     CertificateRequest request = CertificateRequest.of(RSA.getPublic());
-    List<String> good = List.of("DNS:*.example.com", "dns:xn--bcher-kva.example", "IP:2001:db8::1", "email:a@example.com", "URI:spiffe://example/a");
+    List<String> good =
+        List.of(
+            "DNS:*.example.com",
+            "dns:xn--bcher-kva.example",
+            "IP:2001:db8::1",
+            "email:a@example.com",
+            "URI:spiffe://example/a");
     assertThat(request.withNames(good).names()).isEqualTo(good);
-    for (String bad : List.of("DNS:*.com", "DNS:a.*.com", "DNS:a..com", "DNS:a.com\0.b.com", "DNS:-a.com", "DNS:10.0.0.1", "DNS:b\u00fccher.example", "DNS:", "IP:1.2.3", "IP:10.0.0.0/8", "email:a", "URI:/path")) {
+    for (String bad :
+        List.of(
+            "DNS:*.com",
+            "DNS:a.*.com",
+            "DNS:a..com",
+            "DNS:a.com\0.b.com",
+            "DNS:-a.com",
+            "DNS:10.0.0.1",
+            "DNS:b\u00fccher.example",
+            "DNS:",
+            "IP:1.2.3",
+            "IP:10.0.0.0/8",
+            "email:a",
+            "URI:/path")) {
       refused("is not", () -> request.withNames(List.of(bad)));
     }
     refused("must begin with DNS:", () -> request.withNames(List.of("example.com")));
@@ -99,7 +144,10 @@ class CertificateRequestTest {
 
   @Test
   void serialNumbersAreReadAsToolsPrintThem() throws Exception {
-    Path file = Files.writeString(directory.resolve("serials"), "\ufeff# lost\r\nserial=1A2B\r\n\r\n 0x1a2b # again\r\n1A:2B\r\n");
+    Path file =
+        Files.writeString(
+            directory.resolve("serials"),
+            "\ufeff# lost\r\nserial=1A2B\r\n\r\n 0x1a2b # again\r\n1A:2B\r\n");
     assertThat(Serials.read(file)).hasSize(3).containsOnly(BigInteger.valueOf(0x1a2b));
     refused("line 2: '-1' is not a serial", () -> Serials.read(Files.writeString(file, "1\n-1\n")));
     refused("has no serial", () -> Serials.read(Files.writeString(file, "\n")));
@@ -110,7 +158,9 @@ class CertificateRequestTest {
   }
 
   private static void rsa(BigInteger modulus, int exponent) throws Exception {
-    CertificateRequest.of(KeyFactory.getInstance("RSA").generatePublic(new RSAPublicKeySpec(modulus, BigInteger.valueOf(exponent))));
+    CertificateRequest.of(
+        KeyFactory.getInstance("RSA")
+            .generatePublic(new RSAPublicKeySpec(modulus, BigInteger.valueOf(exponent))));
   }
 
   private static KeyPair pair(String algorithm, int bits) throws Exception {
@@ -127,11 +177,16 @@ class CertificateRequestTest {
 
   private static byte[] csr(KeyPair pair, String algorithm) throws Exception {
     return new JcaPKCS10CertificationRequestBuilder(new X500Name("CN=www"), pair.getPublic())
-        .build(new JcaContentSignerBuilder(algorithm).setSecureRandom(seeded()).build(pair.getPrivate()))
+        .build(
+            new JcaContentSignerBuilder(algorithm)
+                .setSecureRandom(seeded())
+                .build(pair.getPrivate()))
         .getEncoded();
   }
 
   private static void refused(String reason, ThrowingCallable call) {
-    assertThatThrownBy(call).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(reason);
+    assertThatThrownBy(call)
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(reason);
   }
 }

@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 
 /** A ring in memory with the keys ca and sub. Its database has pages of one certificate. */
 final class FakeRing implements CaRing {
-  static final Map<String, LocalSigner> SIGNERS = Map.of("ca", LocalSigner.MAIN, "sub", new LocalSigner(2));
+  static final Map<String, LocalSigner> SIGNERS =
+      Map.of("ca", LocalSigner.MAIN, "sub", new LocalSigner(2));
 
   /** Answers by path. */
   final TreeMap<String, Object> stored = new TreeMap<>();
@@ -43,7 +44,13 @@ final class FakeRing implements CaRing {
   @Override
   public List<RingKey> keys() {
     return SIGNERS.entrySet().stream()
-        .map(one -> new RingKey(one.getKey(), one.getValue().key().publicKey(), List.of("x509", "crl", "ocsp", "csr"), Instant.EPOCH))
+        .map(
+            one ->
+                new RingKey(
+                    one.getKey(),
+                    one.getValue().key().publicKey(),
+                    List.of("x509", "crl", "ocsp", "csr"),
+                    Instant.EPOCH))
         .toList();
   }
 
@@ -56,11 +63,16 @@ final class FakeRing implements CaRing {
   public byte[] get(String path) {
     if (path.contains("?")) {
       String prefix = path.substring(0, path.indexOf('?')) + "/";
-      String next = stored.higherKey(prefix + (path.contains("after=") ? path.replaceAll(".*=", "") : ""));
+      String next =
+          stored.higherKey(prefix + (path.contains("after=") ? path.replaceAll(".*=", "") : ""));
       return Json.write(
           next == null || !next.startsWith(prefix)
               ? Map.of("certificates", List.of())
-              : Map.of("certificates", List.of(stored.get(next)), "next", next.substring(prefix.length())));
+              : Map.of(
+                  "certificates",
+                  List.of(stored.get(next)),
+                  "next",
+                  next.substring(prefix.length())));
     }
     if (!stored.containsKey(path)) {
       throw new ClientException("not-found", 404, "the CA database has no such thing");
@@ -85,7 +97,12 @@ final class FakeRing implements CaRing {
   }
 
   @Override
-  public List<Answer> run(String id, List<ToBeSigned> items, SigningOptions options, Duration wait, Consumer<Answer> seen) {
+  public List<Answer> run(
+      String id,
+      List<ToBeSigned> items,
+      SigningOptions options,
+      Duration wait,
+      Consumer<Answer> seen) {
     if (overtaker != null) {
       Runnable other = overtaker;
       overtaker = null;
@@ -110,7 +127,9 @@ final class FakeRing implements CaRing {
       stored.put("/v1/keys/" + key + "/crl", Map.of("crl", der));
     } else if (item.purpose().equals("x509")) {
       X509Certificate certificate = Der.certificate(der);
-      stored.put("/v1/keys/" + key + "/certificates/" + certificate.getSerialNumber().toString(16), Map.of("certificate", der));
+      stored.put(
+          "/v1/keys/" + key + "/certificates/" + certificate.getSerialNumber().toString(16),
+          Map.of("certificate", der));
     }
     return signature;
   }

@@ -67,25 +67,37 @@ public final class CrlReview {
    * @param content the request's document, already checked against its digest
    * @param previous the key's newest CRL as the coordinator sent it, unverified
    */
-  public static Review of(Ring ring, SigningRequest request, Octets content, Optional<Octets> previous, boolean full) {
+  public static Review of(
+      Ring ring, SigningRequest request, Octets content, Optional<Octets> previous, boolean full) {
     return ring.key(request.key())
         .flatMap(key -> of(key.publicKey(), content, previous, full))
         .orElseGet(() -> Review.of(ring, request, content, full));
   }
 
   /** Returns empty if the content is not a TBSCertList in DER. */
-  static Optional<Review> of(RSAPublicKey key, Octets content, Optional<Octets> previous, boolean full) {
+  static Optional<Review> of(
+      RSAPublicKey key, Octets content, Optional<Octets> previous, boolean full) {
     Page page = new Page(full);
     try {
       Optional<TbsCrl> verified =
-          previous.filter(crl -> Signatures.isSignedBy(key, crl.toByteArray())).map(TbsCrl::ofSigned);
+          previous
+              .filter(crl -> Signatures.isSignedBy(key, crl.toByteArray()))
+              .map(TbsCrl::ofSigned);
       if (previous.isPresent() && verified.isEmpty()) {
-        page.warn("the coordinator's previous CRL is not signed by this key: tell your administrator");
+        page.warn(
+            "the coordinator's previous CRL is not signed by this key: tell your administrator");
       }
       CrlReview review = new CrlReview(page);
       String title = review.show(TbsCrl.of(content), verified);
       Review shown = page.finish(ContentKind.CRL.purpose(), title, List.of());
-      return Optional.of(new Review(shown.kind(), title, List.of(), shown.body(), shown.cut() || review.cut, shown.warnings()));
+      return Optional.of(
+          new Review(
+              shown.kind(),
+              title,
+              List.of(),
+              shown.body(),
+              shown.cut() || review.cut,
+              shown.warnings()));
     } catch (RuntimeException | StackOverflowError e) {
       // Bouncy Castle reports a wrong structure with many unchecked types, and recurses.
       return Optional.empty();
@@ -97,7 +109,9 @@ public final class CrlReview {
     page.field("issuer", fields.getIssuer());
     SafeText.warnings("the issuer", fields.getIssuer().toString()).forEach(page::warn);
     page.field("this update", Asn1Text.of(fields.getThisUpdate()));
-    page.field("next update", fields.getNextUpdate() == null ? "none" : Asn1Text.of(fields.getNextUpdate()));
+    page.field(
+        "next update",
+        fields.getNextUpdate() == null ? "none" : Asn1Text.of(fields.getNextUpdate()));
     page.field("signature algorithm", Asn1Text.of(fields.getSignature()));
     ExtensionFields.show(fields.getExtensions(), page);
     if (previous.isPresent()) {
@@ -134,12 +148,21 @@ public final class CrlReview {
     earlier.keySet().forEach(serial -> dropped.add("serial 0x" + serial.toString(16)));
 
     BigInteger base = number(previous);
-    page.field("compared with", "CRL " + base + " of " + Asn1Text.of(previous.fields().getThisUpdate()) + ", which this key signed");
+    page.field(
+        "compared with",
+        "CRL "
+            + base
+            + " of "
+            + Asn1Text.of(previous.fields().getThisUpdate())
+            + ", which this key signed");
     if (!number(crl).equals(base.add(BigInteger.ONE))) {
-      page.warn("its number is %s, so it does not directly follow CRL %s".formatted(number(crl), base));
+      page.warn(
+          "its number is %s, so it does not directly follow CRL %s".formatted(number(crl), base));
     }
     if (dropped.count > 0) {
-      page.warn("it drops entries, which is right only for certificates that have expired or were on hold");
+      page.warn(
+          "it drops entries, which is right only for certificates that have expired or were on"
+              + " hold");
     }
     List.of(dropped, changed, added, kept).forEach(Listing::show);
     return "a certificate revocation list, entries: %d (new: %d, changed: %d, dropped: %d)"
@@ -168,7 +191,8 @@ public final class CrlReview {
 
   private static BigInteger number(TbsCrl crl) {
     CRLNumber number =
-        CRLNumber.getInstance(Extensions.getExtensionParsedValue(crl.fields().getExtensions(), Extension.cRLNumber));
+        CRLNumber.getInstance(
+            Extensions.getExtensionParsedValue(crl.fields().getExtensions(), Extension.cRLNumber));
     return number == null ? BigInteger.ZERO : number.getCRLNumber();
   }
 }

@@ -27,19 +27,28 @@ class CrlReviewTest {
 
   @Test
   void showsWhatIsNew() throws Exception {
-    Review review = review(crl(2, 1, 101, CRLReason.superseded), Optional.of(signed(crl(1, 1, 100, CRLReason.superseded))));
+    Review review =
+        review(
+            crl(2, 1, 101, CRLReason.superseded),
+            Optional.of(signed(crl(1, 1, 100, CRLReason.superseded))));
     assertThat(review.title()).endsWith("entries: 101 (new: 1, changed: 0, dropped: 0)");
-    assertThat(review.body()).anyMatch(line -> line.startsWith("newly revoked: serial 0x65,")).noneMatch(line -> line.contains("0x64"));
+    assertThat(review.body())
+        .anyMatch(line -> line.startsWith("newly revoked: serial 0x65,"))
+        .noneMatch(line -> line.contains("0x64"));
     assertThat(review.warnings()).isEmpty();
     assertThat(review.cut()).isTrue();
   }
 
   @Test
   void warnsOfDroppedEntriesAndAGap() throws Exception {
-    Review review = review(crl(5, 2, 3, CRLReason.keyCompromise), Optional.of(signed(crl(1, 1, 3, CRLReason.superseded))));
+    Review review =
+        review(
+            crl(5, 2, 3, CRLReason.keyCompromise),
+            Optional.of(signed(crl(1, 1, 3, CRLReason.superseded))));
     assertThat(review.title()).endsWith("(new: 0, changed: 2, dropped: 1)");
     assertThat(review.body()).contains("no longer revoked: serial 0x1");
-    assertThat(String.join("\n", review.warnings())).contains("drops entries", "does not directly follow CRL 1");
+    assertThat(String.join("\n", review.warnings()))
+        .contains("drops entries", "does not directly follow CRL 1");
   }
 
   @Test
@@ -48,11 +57,18 @@ class CrlReviewTest {
     forged[forged.length - 1] ^= 1;
     Review review = review(crl(2, 1, 100, CRLReason.superseded), Optional.of(Octets.of(forged)));
     assertThat(review.warnings()).singleElement().asString().contains("not signed by this key");
-    assertThat(review.body()).anyMatch(line -> line.startsWith("revoked: serial 0x64,")).contains("revoked: ... and 80 more");
+    assertThat(review.body())
+        .anyMatch(line -> line.startsWith("revoked: serial 0x64,"))
+        .contains("revoked: ... and 80 more");
   }
 
   private static Review review(CertificateList crl, Optional<Octets> previous) throws Exception {
-    return CrlReview.of((RSAPublicKey) KEY.getPublic(), Octets.of(crl.getTBSCertList().getEncoded()), previous, false).orElseThrow();
+    return CrlReview.of(
+            (RSAPublicKey) KEY.getPublic(),
+            Octets.of(crl.getTBSCertList().getEncoded()),
+            previous,
+            false)
+        .orElseThrow();
   }
 
   private static Octets signed(CertificateList crl) throws Exception {
@@ -62,9 +78,12 @@ class CrlReviewTest {
   private static CertificateList crl(int number, int first, int last, int reason) throws Exception {
     Date time = Date.from(Instant.parse("2030-01-01T00:00:00Z"));
     X509v2CRLBuilder builder = new X509v2CRLBuilder(new X500Name("CN=Root"), time);
-    IntStream.rangeClosed(first, last).forEach(serial -> builder.addCRLEntry(BigInteger.valueOf(serial), time, reason));
+    IntStream.rangeClosed(first, last)
+        .forEach(serial -> builder.addCRLEntry(BigInteger.valueOf(serial), time, reason));
     builder.addExtension(Extension.cRLNumber, false, new CRLNumber(BigInteger.valueOf(number)));
-    return builder.build(new JcaContentSignerBuilder("SHA256withRSA").build(KEY.getPrivate())).toASN1Structure();
+    return builder
+        .build(new JcaContentSignerBuilder("SHA256withRSA").build(KEY.getPrivate()))
+        .toASN1Structure();
   }
 
   private static KeyPair key() {

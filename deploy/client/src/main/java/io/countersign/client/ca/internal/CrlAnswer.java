@@ -12,7 +12,8 @@ public final class CrlAnswer {
   /** Returns the unverified CRL. A malformed answer gives no bytes, which no key has signed. */
   public static Octets read(byte[] json) {
     try {
-      return Octets.of(Base64.getDecoder().decode(new ObjectMapper().readTree(json).path("crl").asText()));
+      return Octets.of(
+          Base64.getDecoder().decode(new ObjectMapper().readTree(json).path("crl").asText()));
     } catch (IOException | IllegalArgumentException e) {
       return Octets.EMPTY;
     }

@@ -47,7 +47,9 @@ public enum PkiFile {
           "%s is too large for a %s (limit: %d KiB)".formatted(file, noun, maxBytes >> 10));
     }
     // Only DER has a length octet above 0x7f after the tag, or one that fits the file exactly.
-    if (bytes.length > 2 && bytes[0] == SEQUENCE && (bytes[1] < 0 || bytes[1] == bytes.length - 2)) {
+    if (bytes.length > 2
+        && bytes[0] == SEQUENCE
+        && (bytes[1] < 0 || bytes[1] == bytes.length - 2)) {
       return List.of(bytes);
     }
     return blocks(file, new String(bytes, StandardCharsets.UTF_8).replace('\u00a0', ' '));
@@ -70,7 +72,9 @@ public enum PkiFile {
         continue;
       }
       int start = boundary.end();
-      if (!boundary.group(1).equals("BEGIN") || !boundary.find() || !boundary.group(1).equals("END")) {
+      if (!boundary.group(1).equals("BEGIN")
+          || !boundary.find()
+          || !boundary.group(1).equals("END")) {
         throw new IllegalArgumentException(
             "%s is incomplete: the BEGIN or END line of a %s is missing".formatted(file, noun));
       }

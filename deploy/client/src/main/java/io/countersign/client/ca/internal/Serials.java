@@ -16,10 +16,12 @@ public final class Serials {
   private static final int MAX_BYTES = 16 << 20;
 
   /** At most 20 octets (RFC 5280, section 4.1.2.2), after a sign octet. */
-  private static final Pattern SERIAL = Pattern.compile("(?i)(?:serial=|0x)?((?:00)?[0-9a-f]{1,40})");
+  private static final Pattern SERIAL =
+      Pattern.compile("(?i)(?:serial=|0x)?((?:00)?[0-9a-f]{1,40})");
 
   private static final Pattern OCTETS = Pattern.compile("(?i)[0-9a-f]{2}(?::[0-9a-f]{2}){1,20}");
-  private static final Pattern MARGIN = Pattern.compile("^[\\s\\h\\ufeff]++|(?<![\\s\\h])[\\s\\h]++$");
+  private static final Pattern MARGIN =
+      Pattern.compile("^[\\s\\h\\ufeff]++|(?<![\\s\\h])[\\s\\h]++$");
 
   private Serials() {}
 

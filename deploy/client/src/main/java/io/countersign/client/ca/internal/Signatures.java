@@ -45,5 +45,4 @@ public final class Signatures {
       throw new IOException("not one ASN.1 sequence");
     }
   }
-
 }

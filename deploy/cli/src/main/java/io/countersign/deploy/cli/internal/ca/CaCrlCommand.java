@@ -1,0 +1,45 @@
+package io.countersign.deploy.cli.internal.ca;
+
+import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code countersign ca crl}. */
+@Command(
+    name = "crl",
+    description = {
+      "Sign a fresh CRL, or fetch the newest.",
+      "Example: countersign ca crl --key ca --days 7 -o ca.crl"
+    },
+    mixinStandardHelpOptions = true)
+final class CaCrlCommand implements Callable<Integer> {
+  @Mixin private CaOptions options = new CaOptions();
+
+  @Mixin private CrlOutput output = new CrlOutput();
+
+  @Option(names = "--fetch", description = "Write the ring's newest CRL and sign nothing.")
+  private boolean fetch;
+
+  @Option(
+      names = "--drop-expired",
+      description = "Leave out certificates that expired before the previous CRL.")
+  private boolean dropExpired;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (fetch && dropExpired) {
+      throw new CommandFailure(ExitCode.LOCAL, "--drop-expired needs a new CRL: leave out --fetch");
+    }
+    try (CertificateAuthority ca = options.open()) {
+      return fetch
+          ? output.fetch(options, ca)
+          : output.sign(options, ca, List.of(), crl -> ca.crl(crl.withDropExpired(dropExpired)));
+    }
+  }
+}

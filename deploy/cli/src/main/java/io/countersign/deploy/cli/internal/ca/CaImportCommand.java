@@ -1,0 +1,66 @@
+package io.countersign.deploy.cli.internal.ca;
+
+import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign ca import}. */
+@Command(
+    name = "import",
+    description = {
+      "Store the CA certificate that a parent issued for a key.",
+      "Example: countersign ca import sub.pem root.pem --key sub"
+    },
+    mixinStandardHelpOptions = true)
+final class CaImportCommand implements Callable<Integer> {
+  @Mixin private CaOptions options = new CaOptions();
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "FILE",
+      description = "The key's certificate and those of its issuers, in PEM or DER and any order.")
+  private List<Path> files = new ArrayList<>();
+
+  @Option(
+      names = "--rename",
+      description =
+          "Accept a name other than the CA's present one. Its CRLs then no longer cover what it"
+              + " issued before.")
+  private boolean rename;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    List<X509Certificate> certificates = new ArrayList<>();
+    for (Path file : files) {
+      certificates.addAll(CertificateAuthority.readCertificates(file));
+    }
+    try (CertificateAuthority ca = options.open()) {
+      List<X509Certificate> chain = ca.importChain(certificates, rename);
+      X509Certificate top = chain.get(chain.size() - 1);
+      if (!top.getIssuerX500Principal().equals(top.getSubjectX500Principal())) {
+        Console.say(
+            "warning: the chain ends before its root, so the limits of '%s' are not checked. Import it again with that certificate"
+                .formatted(top.getIssuerX500Principal().getName()));
+      }
+      if (options.json()) {
+        Console.json(
+            Map.of("exit", 0, "chain", chain.stream().map(CertificateText::fields).toList()));
+      } else {
+        Console.print(
+            "key " + options.key() + " is a CA: " + CertificateText.sentence(chain.get(0)));
+      }
+    }
+    return ExitCode.DONE.code();
+  }
+}

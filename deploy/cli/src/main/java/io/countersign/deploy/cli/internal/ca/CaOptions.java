@@ -1,0 +1,43 @@
+package io.countersign.deploy.cli.internal.ca;
+
+import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that select a CA. */
+final class CaOptions {
+  @Mixin private RingOptions ring = new RingOptions();
+
+  @Option(
+      names = "--key",
+      paramLabel = "NAME",
+      defaultValue = "ca",
+      description = "Name of the CA's key (default: ca).")
+  private String key = "";
+
+  CertificateAuthority open() throws IOException, InterruptedException {
+    return CertificateAuthority.open(ring.existing().clientConfig(), key);
+  }
+
+  String key() {
+    return key;
+  }
+
+  boolean json() {
+    return ring.json();
+  }
+
+  OutputFile output(String name, boolean replace, List<Path> inputs) {
+    return OutputFile.of(
+            name,
+            OutputFile.Existing.forced(replace),
+            CommandInputs.of(ring, inputs.toArray(Path[]::new)))
+        .apartFromJson(json());
+  }
+}

@@ -1,0 +1,78 @@
+package io.countersign.deploy.cli.internal.ca;
+
+import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.client.ca.RevocationReason;
+import io.countersign.client.ca.internal.Serials;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign ca revoke}. */
+@Command(
+    name = "revoke",
+    description = {
+      "Revoke certificates, by signing the next CRL.",
+      "Example: countersign ca revoke www.pem --key ca --reason key-compromise -o ca.crl"
+    },
+    mixinStandardHelpOptions = true)
+final class CaRevokeCommand implements Callable<Integer> {
+  @Mixin private CaOptions options = new CaOptions();
+
+  @Mixin private CrlOutput output = new CrlOutput();
+
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "FILE",
+      description =
+          "Certificates in PEM or DER. Issuers that come with one in its file are left out.")
+  private List<Path> files = new ArrayList<>();
+
+  @Option(names = "--serial", paramLabel = "HEX", description = "A serial number. May be repeated.")
+  private List<String> serials = new ArrayList<>();
+
+  @Option(
+      names = "--serials",
+      paramLabel = "FILE",
+      description = "A file with one serial number on each line.")
+  private List<Path> serialFiles = new ArrayList<>();
+
+  @Option(
+      names = "--reason",
+      paramLabel = "REASON",
+      converter = Labels.Reasons.class,
+      description =
+          "One of unspecified (the default), key-compromise, ca-compromise, affiliation-changed,"
+              + " superseded, cessation-of-operation and privilege-withdrawn.")
+  private RevocationReason reason = RevocationReason.UNSPECIFIED;
+
+  @Option(
+      names = "--allow-unknown",
+      description = "Accept serial numbers of which the ring has no certificate.")
+  private boolean allowUnknown;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    List<X509Certificate> certificates = CertificateFiles.subjects(files);
+    List<BigInteger> numbers = new ArrayList<>(serials.stream().map(Serials::parse).toList());
+    for (Path file : serialFiles) {
+      numbers.addAll(Serials.read(file));
+    }
+    List<Path> inputs = new ArrayList<>(files);
+    inputs.addAll(serialFiles);
+    try (CertificateAuthority ca = options.open()) {
+      return output.sign(
+          options,
+          ca,
+          inputs,
+          crl -> ca.revoke(certificates, numbers, reason, crl.withAllowUnknown(allowUnknown)));
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.countersign.deploy.cli.internal.ca;
+
+import io.countersign.client.RequestStatus;
+import io.countersign.client.ca.CaOperation;
+import io.countersign.client.ca.CaResult;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.RequestOptions;
+import io.countersign.deploy.cli.internal.session.FrozenSigning;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import picocli.CommandLine.Mixin;
+
+/** Runs a CA operation with the options of a signing request, and reports its outcome. */
+final class CaSigning {
+  @Mixin private RequestOptions options = new RequestOptions();
+
+  /**
+   * Fails before anybody is asked if the output is in the way. A resumed request may have written
+   * it.
+   */
+  static OutputFile unused(OutputFile output) {
+    if (FrozenSigning.pendingFile(output).filter(Files::exists).isEmpty()) {
+      output.requireReplaceable(content -> false);
+    }
+    return output;
+  }
+
+  /** Runs an operation whose result is one file. */
+  <T> CaResult<T> run(CaOperation<T> operation, OutputFile output, Function<T, byte[]> encoder)
+      throws IOException, InterruptedException {
+    return run(
+        operation,
+        FrozenSigning.pendingFile(output),
+        value -> output.write(Octets.of(encoder.apply(value))));
+  }
+
+  <T> CaResult<T> run(CaOperation<T> operation, Optional<Path> pending, CaOperation.Sink<T> sink)
+      throws IOException, InterruptedException {
+    pending.ifPresent(operation::pendingFile);
+    CaResult<T> result =
+        operation.options(options.signing()).onProgress(Console::say).run(options.waitTime(), sink);
+    if (result.value().isEmpty() && !result.status().orElseThrow().hasEnded()) {
+      Console.say(
+          pending
+              .map(file -> "the request is kept in " + file)
+              .orElse("the output is not a file, so this request cannot be resumed: use --output"));
+    }
+    return result;
+  }
+
+  /**
+   * Prints the output's name if the operation is finished, and otherwise the request's id.
+   *
+   * @param details the JSON fields that describe a result
+   * @return the exit code
+   */
+  static <T> int report(
+      CaResult<T> result, String output, boolean json, Function<T, Map<String, Object>> details) {
+    ExitCode exit =
+        result.value().isPresent() ? ExitCode.DONE : explain(result.status().orElseThrow());
+    String id = result.status().map(RequestStatus::id).orElse("");
+    if (json) {
+      Map<String, Object> fields = new LinkedHashMap<>();
+      fields.put("exit", exit.code());
+      fields.put("id", id);
+      fields.put("state", result.status().map(RequestStatus::state).orElse("unchanged"));
+      fields.put("output", exit == ExitCode.DONE ? output : "");
+      result.value().map(details).ifPresent(fields::putAll);
+      if (exit != ExitCode.DONE) {
+        fields.put("request", result.status().orElseThrow());
+      }
+      Console.json(fields);
+    } else if (!output.equals(OutputFile.STANDARD_OUTPUT)) {
+      Console.print(exit == ExitCode.DONE ? output : id);
+    }
+    return exit.code();
+  }
+
+  private static ExitCode explain(RequestStatus status) {
+    String request = "request " + status.id();
+    if (status.hasEnded()) {
+      Console.say(request + " is " + status.state() + ": " + status.reason());
+      return ExitCode.REFUSED;
+    }
+    String state =
+        status.canSucceed() ? " is accepted and waits: " : " cannot be signed at present: ";
+    Console.say(request + state + status.missing() + ". Run the same command again later");
+    return status.canSucceed() ? ExitCode.PENDING : ExitCode.CANNOT_SUCCEED;
+  }
+}

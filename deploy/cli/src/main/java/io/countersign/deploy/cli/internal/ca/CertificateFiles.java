@@ -1,0 +1,48 @@
+package io.countersign.deploy.cli.internal.ca;
+
+import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.client.ca.internal.Serials;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads the certificates that a command is about. */
+final class CertificateFiles {
+  private CertificateFiles() {}
+
+  /** Leaves out the issuers that follow a certificate in its file, as in a server's full chain. */
+  static List<X509Certificate> subjects(List<Path> files) throws IOException {
+    List<X509Certificate> subjects = new ArrayList<>();
+    for (Path file : files) {
+      List<X509Certificate> all = CertificateAuthority.readCertificates(file);
+      for (X509Certificate certificate : all) {
+        if (all.stream().noneMatch(other -> isIssuerOf(certificate, other))) {
+          subjects.add(certificate);
+        }
+      }
+    }
+    return subjects;
+  }
+
+  /** Fetches a certificate by its serial number, as the user typed it. */
+  static X509Certificate stored(CertificateAuthority ca, String serial)
+      throws InterruptedException {
+    return ca.certificate(Serials.parse(serial))
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.LOCAL,
+                    "this CA has no certificate with the serial number "
+                        + serial
+                        + ": see 'ca list'"));
+  }
+
+  private static boolean isIssuerOf(X509Certificate issuer, X509Certificate other) {
+    return !issuer.equals(other)
+        && issuer.getSubjectX500Principal().equals(other.getIssuerX500Principal());
+  }
+}

@@ -1,0 +1,44 @@
+package io.countersign.deploy.cli.internal.ca;
+
+import io.countersign.client.ca.internal.PkiFile;
+import java.io.ByteArrayOutputStream;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Certificates as PEM, as a sentence and as JSON fields. */
+final class CertificateText {
+  private CertificateText() {}
+
+  static byte[] pem(List<X509Certificate> certificates) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try {
+      for (X509Certificate certificate : certificates) {
+        out.writeBytes(PkiFile.CERTIFICATE.pem(certificate.getEncoded()));
+      }
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException("a parsed certificate has an encoding", e);
+    }
+    return out.toByteArray();
+  }
+
+  static String sentence(X509Certificate certificate) {
+    return "certificate %s of '%s' is valid until %s"
+        .formatted(
+            certificate.getSerialNumber().toString(16),
+            certificate.getSubjectX500Principal().getName(),
+            certificate.getNotAfter().toInstant());
+  }
+
+  static Map<String, Object> fields(X509Certificate certificate) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("serial", certificate.getSerialNumber().toString(16));
+    fields.put("subject", certificate.getSubjectX500Principal().getName());
+    fields.put("notBefore", certificate.getNotBefore().toInstant().toString());
+    fields.put("notAfter", certificate.getNotAfter().toInstant().toString());
+    fields.put("ca", certificate.getBasicConstraints() >= 0);
+    return fields;
+  }
+}
