@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import io.countersign.client.internal.formats.SigningInputs;
+import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
@@ -42,6 +43,11 @@ public record Review(
     Page page = new Page(full);
     if (request.purpose().equals(Purposes.ADMIN)) {
       return AdminReview.of(ring, request, bytes, page);
+    }
+    if (ring.key(request.key())
+        .filter(key -> KeyCertification.isOfAnotherKey(bytes, key.publicKey()))
+        .isPresent()) {
+      page.warn("it certifies a key other than the one that signs");
     }
     ContentKind kind = ContentKind.of(bytes);
     return switch (kind) {

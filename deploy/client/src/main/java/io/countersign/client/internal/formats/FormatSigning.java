@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
 public final class FormatSigning {
   private static final String TIME = "signing-time";
 
+  /** A time stamp comes from an authority, and not from signing a file. */
+  private static final String ONLY_VERIFIED = "timestamp";
+
   private final SignatureFormat format;
   private final FormatOptions options;
   private final Path input;
@@ -57,6 +60,7 @@ public final class FormatSigning {
                             Name.printable(name),
                             Formats.all().stream()
                                 .map(SignatureFormat::name)
+.filter(known -> !known.equals(ONLY_VERIFIED))
                                 .collect(Collectors.joining(", ")))));
   }
 

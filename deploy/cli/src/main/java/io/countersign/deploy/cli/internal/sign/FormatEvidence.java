@@ -1,21 +1,23 @@
 package io.countersign.deploy.cli.internal.sign;
 
-import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.deploy.cli.internal.file.EvidenceLimits;
+import io.countersign.deploy.client.Document;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
-import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.interfaces.RSAPublicKey;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -68,13 +70,11 @@ record FormatEvidence(String sentence, EvidenceReport report) {
   }
 
   private static EvidenceReport report(
-      EvidenceFile evidence, Octets pin, WithEvidence.SignedBytes one) {
-    byte[] input = one.input().toByteArray();
-    Subject subject =
-        new Subject(
-            input.length, algorithm -> DocumentDigests.hash(algorithm.hashAlgorithm(), input));
+      EvidenceFile evidence, Octets pin, WithEvidence.SignedBytes one) throws IOException {
+    Document input =
+        Document.read(new ByteArrayInputStream(one.input().toByteArray()), List.of("SHA-256", "SHA-384", "SHA-512"));
     return EvidenceFiles.checked(
-        () -> EvidenceCheck.report(evidence, pin, subject, Optional.of(one.signature())));
+        () -> EvidenceLimits.require(evidence, EvidenceCheck.report(evidence, pin, EvidenceFiles.subject(input), Optional.of(one.signature())), input));
   }
 
   private static RSAPublicKey key(EvidenceFile evidence, Octets pin, EvidenceReport report) {

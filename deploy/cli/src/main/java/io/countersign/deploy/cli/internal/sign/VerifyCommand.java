@@ -6,6 +6,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.deploy.cli.internal.file.EvidenceLimits;
 import io.countersign.deploy.cli.internal.file.EvidenceView;
 import io.countersign.deploy.cli.internal.file.InputFile;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
@@ -14,6 +15,7 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.RingPin;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.Requests;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -140,13 +142,14 @@ public final class VerifyCommand implements Callable<Integer> {
 
   private int withEvidence() throws IOException {
     Octets pin = RingPin.of(options);
-    Subject document = EvidenceFiles.subject(EvidenceFiles.document(file));
+    Document read = EvidenceFiles.document(file);
+    Subject document = EvidenceFiles.subject(read);
     try {
       Octets signature = SignatureInput.read(signatureFile, length -> length % 128 == 0);
       EvidenceFile given = EvidenceFiles.read(evidence);
       EvidenceReport found =
           EvidenceFiles.checked(
-              () -> EvidenceCheck.report(given, pin, document, Optional.of(signature)));
+              () -> EvidenceLimits.require(given, EvidenceCheck.report(given, pin, document, Optional.of(signature)), read));
       return report(
           ExitCode.DONE,
           "good " + found.findings().request().alg() + " signature",
