@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The program in docs/java-client.md signs a file, with no Akka, database driver or server code on its class path.
+# The programs in docs/java-client.md sign files, with no Akka, database driver or server code on their class path.
 set -euo pipefail
 deploy=$(cd "$(dirname "$0")/../.." && pwd)
 
@@ -9,9 +9,9 @@ fail() {
 }
 
 # shellcheck disable=SC2016 # The backticks are Markdown's.
-sed -n '/^```java$/,/^```$/p' "$deploy/docs/java-client.md" | sed '/^```/d' >Sign.java
+awk '/^```/ { file = ""; if ($0 == "```java") file = (++n == 1 ? "Sign.java" : "SignJwt.java"); next } file { print >file }' "$deploy/docs/java-client.md"
 path=$deploy/client/target/classes:$deploy/../protocol/target/classes
-for library in config bcprov bcpkix bcutil jackson-core jackson-databind jackson-annotations jackson-dataformat-cbor jna conscrypt slf4j-api jspecify; do
+for library in config bcprov bcpkix bcutil bcpg nimbus-jose-jwt jackson-core jackson-databind jackson-annotations jackson-dataformat-cbor jna conscrypt slf4j-api jspecify; do
   path=$path$(printf ':%s' "$deploy/target/lib/$library"-*.jar)
 done
 conf=$COUNTERSIGN_HOME/rings/local/client/client.conf
@@ -24,6 +24,11 @@ for file in small large; do
   java -XX:TieredStopAtLevel=1 -cp "$path" Sign.java "$conf" "$file" 2>log || fail "$file: $(cat log)"
   openssl dgst -sha256 -verify main.pem -signature "$file.sig" "$file" >/dev/null || fail "the signature of $file"
 done
+
+echo '{"sub":"ada"}' >claims
+java -XX:TieredStopAtLevel=1 -cp "$path" SignJwt.java "$conf" claims 2>log || fail "a JWT: $(cat log)"
+printf %s== "$(cut -d. -f3 claims.jwt)" | basenc --base64url -d >claims.sig
+printf %s "$(cut -d. -f1,2 claims.jwt)" | openssl dgst -sha256 -verify main.pem -signature claims.sig >/dev/null || fail "the JWT's signature"
 
 cp -a "$(dirname "$conf")" exposed
 chmod 644 exposed/keys/identity.pem

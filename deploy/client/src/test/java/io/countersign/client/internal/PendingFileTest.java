@@ -52,9 +52,14 @@ class PendingFileTest {
     Files.writeString(file, "\ufeff" + json + "\r\n");
     assertThat(PendingFile.read(file)).isPresent();
     for (String bad :
-        List.of("", json.substring(9), json.replace("\"AAAA\"", "\"AAAB\""), json.replace("\"v\":1", "\"v\":2"))) {
+        List.of(
+            "",
+            json.substring(9),
+            json.replace("\"AAAA\"", "\"AAAB\""),
+            json.replace("\"v\":1", "\"v\":2"))) {
       Files.writeString(file, bad);
-      assertThatThrownBy(() -> PendingFile.read(file)).hasMessageContaining("delete it to ask again");
+      assertThatThrownBy(() -> PendingFile.read(file))
+          .hasMessageContaining("delete it to ask again");
     }
   }
 
@@ -65,7 +70,8 @@ class PendingFileTest {
     pending.requireSubject(SUBJECT, folder);
     assertThatThrownBy(() -> pending.requireSubject(Map.of("the input", "2"), folder))
         .hasMessageStartingWith("the input changed");
-    assertThatThrownBy(() -> pending.requireSubject(Map.of("the input", "1", "--pem", "true"), folder))
+    assertThatThrownBy(
+            () -> pending.requireSubject(Map.of("the input", "1", "--pem", "true"), folder))
         .hasMessageStartingWith("--pem changed");
   }
 }

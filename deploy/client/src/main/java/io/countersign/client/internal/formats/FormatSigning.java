@@ -60,7 +60,7 @@ public final class FormatSigning {
                             Name.printable(name),
                             Formats.all().stream()
                                 .map(SignatureFormat::name)
-.filter(known -> !known.equals(ONLY_VERIFIED))
+                                .filter(known -> !known.equals(ONLY_VERIFIED))
                                 .collect(Collectors.joining(", ")))));
   }
 

@@ -69,7 +69,8 @@ class CmsFormatTest {
   void aSignatureHoldsOnlyForItsDocumentAndKey() throws IOException {
     Path document = file("a");
     for (SignatureAlgorithm algorithm :
-        List.of(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA384, SignatureAlgorithm.RSASSA_PSS_SHA256)) {
+        List.of(
+            SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA384, SignatureAlgorithm.RSASSA_PSS_SHA256)) {
       Path signature = sign(CMS.withAlgorithm(algorithm), KEY, document);
 
       assertThat(
@@ -77,8 +78,10 @@ class CmsFormatTest {
                   .orElseThrow()
                   .verify(Optional.of(document), KEY.key().publicKey(), Map.of()))
           .contains(algorithm.label());
-      rejects(BAD_SIGNATURE, "changed", () -> CMS.verify(file("b"), signature, KEY.key().publicKey()));
-      rejects(WRONG_KEY, "another key", () -> CMS.verify(document, signature, OTHER.key().publicKey()));
+      rejects(
+          BAD_SIGNATURE, "changed", () -> CMS.verify(file("b"), signature, KEY.key().publicKey()));
+      rejects(
+          WRONG_KEY, "another key", () -> CMS.verify(document, signature, OTHER.key().publicKey()));
     }
   }
 
@@ -123,7 +126,11 @@ class CmsFormatTest {
 
   @Test
   void aTimeStampIsAddedOnlyIfItAnswersTheQuery()
-      throws IOException, GeneralSecurityException, OperatorCreationException, TSPException, CMSException {
+      throws IOException,
+          GeneralSecurityException,
+          OperatorCreationException,
+          TSPException,
+          CMSException {
     TimeStampResponseGenerator authority = authority();
     AtomicReference<byte[]> first = new AtomicReference<>();
     HttpServer server =

@@ -90,7 +90,8 @@ class JarFormatTest {
 
   @Test
   void theResultIsReproducibleAndKeepsTheManifest() throws IOException {
-    String manifest = "Manifest-Version: 1.0\nMain-Class: p.A\n\n\nName: p/\nSealed: true\n\nName: a\nX: y\n";
+    String manifest =
+        "Manifest-Version: 1.0\nMain-Class: p.A\n\n\nName: p/\nSealed: true\n\nName: a\nX: y\n";
     Path input = jar("a", "1", "p/", "", LONG_NAME, "2", MANIFEST, manifest);
     Path signed = sign(JAR, KEY, input);
 
@@ -121,7 +122,10 @@ class JarFormatTest {
     rejects(BAD_SIGNATURE, "lacks b", () -> verify(with(signed, "b", ""), KEY));
     rejects(BAD_SIGNATURE, "no signature", () -> verify(input, KEY));
     rejects(WRONG_KEY, "another key", () -> verify(signed, OTHER));
-    rejects(BAD_SIGNATURE, "not that of", () -> JAR.verify(jar("a", "1"), signed, KEY.key().publicKey()));
+    rejects(
+        BAD_SIGNATURE,
+        "not that of",
+        () -> JAR.verify(jar("a", "1"), signed, KEY.key().publicKey()));
   }
 
   @Test
@@ -130,7 +134,10 @@ class JarFormatTest {
     FileFormat adding = JAR.withOption("add-signature", "true");
 
     rejects(INPUT, "already signed", () -> prepare(JAR, once));
-    rejects(INPUT, "same --hash", () -> prepare(adding.withAlgorithm(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512), once));
+    rejects(
+        INPUT,
+        "same --hash",
+        () -> prepare(adding.withAlgorithm(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512), once));
     rejects(INPUT, "was changed", () -> prepare(adding, with(once, "a", "2")));
     Path twice = sign(adding, KEY, once);
     assertThat(verify(twice, KEY)).isEqualTo(verify(twice, OTHER)).startsWith("good");
@@ -144,20 +151,25 @@ class JarFormatTest {
     Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), 60));
 
     rejects(INPUT, "two entries", () -> prepare(JAR, twins));
-    rejects(INPUT, "two entries", () -> prepare(JAR, jar(MANIFEST, "", "meta-inf/manifest.mf", "")));
+    rejects(
+        INPUT, "two entries", () -> prepare(JAR, jar(MANIFEST, "", "meta-inf/manifest.mf", "")));
     rejects(INPUT, "damaged", () -> prepare(JAR, cut));
     rejects(INPUT, "checksum", () -> prepare(JAR, withField(jar("a", "1"), 16, 7)));
     rejects(INPUT, "control character", () -> prepare(JAR, jar("a\nName: b", "1")));
     rejects(INPUT, "damaged manifest", () -> prepare(JAR, jar(MANIFEST, "no colon\n", "a", "1")));
     rejects(INPUT, "no line break", () -> prepare(JAR, jar(MANIFEST, "A: b", "a", "1")));
     rejects(INPUT, "not a JAR", () -> prepare(JAR, Files.writeString(folder.resolve("t"), "text")));
-    rejects(INPUT, "PSS", () -> prepare(JAR.withAlgorithm(SignatureAlgorithm.RSASSA_PSS_SHA256), jar("a", "1")));
+    rejects(
+        INPUT,
+        "PSS",
+        () -> prepare(JAR.withAlgorithm(SignatureAlgorithm.RSASSA_PSS_SHA256), jar("a", "1")));
   }
 
   @Test
   void anArchiveThatInflatesTooFarIsRefusedWhateverSizeItStates() {
     rejects(INPUT, "zip bomb", () -> prepare(JAR, withField(jar("a", "1"), 24, 100_000_000)));
-    rejects(INPUT, "longer than", () -> prepare(JAR, withField(jar("a", "0".repeat(100_000)), 24, 9)));
+    rejects(
+        INPUT, "longer than", () -> prepare(JAR, withField(jar("a", "0".repeat(100_000)), 24, 9)));
   }
 
   @Test

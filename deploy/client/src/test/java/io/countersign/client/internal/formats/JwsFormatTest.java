@@ -58,8 +58,14 @@ class JwsFormatTest {
     JWS.verify(document, file(text.replaceAll("(.{60})", "$1\r\n")), key);
     rejects(BAD_SIGNATURE, "not this document", () -> JWS.verify(file("a"), signed, key));
     rejects(WRONG_KEY, "another key", () -> JWS.verify(document, signed, OTHER.key().publicKey()));
-    rejects(BAD_SIGNATURE, "changed", () -> JWS.verify(file("b\n"), file(text.replace(".YQo.", ".Ygo.")), key));
-    rejects(BAD_SIGNATURE, "not signed", () -> JWS.verify(document, file("eyJhbGciOiJub25lIn0.YQo."), key));
+    rejects(
+        BAD_SIGNATURE,
+        "changed",
+        () -> JWS.verify(file("b\n"), file(text.replace(".YQo.", ".Ygo.")), key));
+    rejects(
+        BAD_SIGNATURE,
+        "not signed",
+        () -> JWS.verify(document, file("eyJhbGciOiJub25lIn0.YQo."), key));
   }
 
   @Test

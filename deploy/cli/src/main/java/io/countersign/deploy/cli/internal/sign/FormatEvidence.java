@@ -72,9 +72,16 @@ record FormatEvidence(String sentence, EvidenceReport report) {
   private static EvidenceReport report(
       EvidenceFile evidence, Octets pin, WithEvidence.SignedBytes one) throws IOException {
     Document input =
-        Document.read(new ByteArrayInputStream(one.input().toByteArray()), List.of("SHA-256", "SHA-384", "SHA-512"));
+        Document.read(
+            new ByteArrayInputStream(one.input().toByteArray()),
+            List.of("SHA-256", "SHA-384", "SHA-512"));
     return EvidenceFiles.checked(
-        () -> EvidenceLimits.require(evidence, EvidenceCheck.report(evidence, pin, EvidenceFiles.subject(input), Optional.of(one.signature())), input));
+        () ->
+            EvidenceLimits.require(
+                evidence,
+                EvidenceCheck.report(
+                    evidence, pin, EvidenceFiles.subject(input), Optional.of(one.signature())),
+                input));
   }
 
   private static RSAPublicKey key(EvidenceFile evidence, Octets pin, EvidenceReport report) {

@@ -149,7 +149,11 @@ public final class VerifyCommand implements Callable<Integer> {
       EvidenceFile given = EvidenceFiles.read(evidence);
       EvidenceReport found =
           EvidenceFiles.checked(
-              () -> EvidenceLimits.require(given, EvidenceCheck.report(given, pin, document, Optional.of(signature)), read));
+              () ->
+                  EvidenceLimits.require(
+                      given,
+                      EvidenceCheck.report(given, pin, document, Optional.of(signature)),
+                      read));
       return report(
           ExitCode.DONE,
           "good " + found.findings().request().alg() + " signature",
