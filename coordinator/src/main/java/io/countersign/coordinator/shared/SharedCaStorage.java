@@ -1,7 +1,7 @@
 package io.countersign.coordinator.shared;
 
-import com.typesafe.config.Config;
 import io.countersign.coordinator.internal.ca.CaStorage;
+import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SharedCaStorage implements CaStorage {
   private static final Logger LOG = LoggerFactory.getLogger(SharedCaStorage.class);
-  private static final String SETTINGS = "countersign.ca-storage";
   private static final Duration ANSWER = Duration.ofSeconds(30);
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
@@ -54,20 +54,19 @@ final class SharedCaStorage implements CaStorage {
     T on(Connection session) throws SQLException;
   }
 
-  SharedCaStorage(Config config) {
-    Config own = config.getConfig(SETTINGS);
+  SharedCaStorage(Map<String, String> settings) {
     this.database =
         new Database(
-            own.getString("url"),
-            own.getString("user"),
-            own.getString("password"),
-            own.getString("life"));
+            Objects.requireNonNull(settings.get("url")),
+            Objects.requireNonNull(settings.get("user")),
+            Objects.requireNonNull(settings.get("password")),
+            Objects.requireNonNull(settings.get("life")));
   }
 
   /** Returns the settings, by path, that select this storage. They include the password. */
   static Map<String, Object> settings(Database database) {
     return Map.of(
-        SETTINGS,
+        CaStorageSettings.PATH,
         Map.of(
             "class", SharedCaStorage.class.getName(),
             "url", database.url(),

@@ -5,7 +5,7 @@ import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Scheduler;
 import akka.dispatch.ExecutionContexts;
-import com.typesafe.config.Config;
+import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.policy.LargeContent;
@@ -68,7 +68,7 @@ public final class CaService implements akka.actor.Extension {
   }
 
   private CaService(ExtendedActorSystem system) {
-    this.storage = storage(system.settings().config());
+    this.storage = storage(CaStorageSettings.of(system));
     this.database = new CaDatabase(storage, InstantSource.system());
     this.writer = system.dispatchers().lookup("countersign.ca-storage.writing-dispatcher");
     this.reader = system.dispatchers().lookup("countersign.ca-storage.reading-dispatcher");
@@ -246,13 +246,13 @@ public final class CaService implements akka.actor.Extension {
     }
   }
 
-  private static CaStorage storage(Config config) {
-    String name = config.getString("countersign.ca-storage.class");
+  private static CaStorage storage(Map<String, String> settings) {
+    String name = settings.get("class");
     try {
       Constructor<? extends CaStorage> constructor =
-          Class.forName(name).asSubclass(CaStorage.class).getDeclaredConstructor(Config.class);
+          Class.forName(name).asSubclass(CaStorage.class).getDeclaredConstructor(Map.class);
       constructor.setAccessible(true);
-      return constructor.newInstance(config);
+      return constructor.newInstance(settings);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot create the CA storage " + name, e);
     }

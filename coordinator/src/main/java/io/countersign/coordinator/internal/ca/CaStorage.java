@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * Durable, named values in folders. Thread-safe for one writer and any readers.
  *
  * <p>The setting {@code countersign.ca-storage.class} names the implementation, which has a
- * constructor that takes the configuration and does no I/O.
+ * constructor that takes a map of these settings and does no I/O.
  */
 public interface CaStorage extends Closeable {
   /** The names of folders and values. */

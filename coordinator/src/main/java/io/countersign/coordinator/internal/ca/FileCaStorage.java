@@ -1,6 +1,6 @@
 package io.countersign.coordinator.internal.ca;
 
-import com.typesafe.config.Config;
+import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -10,6 +10,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -18,8 +20,8 @@ import java.util.stream.Stream;
 final class FileCaStorage implements CaStorage {
   private final Path root;
 
-  FileCaStorage(Config config) {
-    this(Path.of(config.getString("countersign.journal.dir")));
+  FileCaStorage(Map<String, String> settings) {
+    this(Path.of(Objects.requireNonNull(settings.get(CaStorageSettings.JOURNAL_DIR))));
   }
 
   FileCaStorage(Path journal) {
