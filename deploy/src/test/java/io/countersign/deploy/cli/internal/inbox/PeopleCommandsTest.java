@@ -13,6 +13,7 @@ import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.io.ByteArrayInputStream;
@@ -122,6 +123,20 @@ class PeopleCommandsTest {
   }
 
   @Test
+  void approvesByDigestOnlyWhatHasNoDocument() throws Exception {
+    Octets digest = Octets.of(new byte[] {1}).sha256();
+    String id = submit(Document.ofDigest(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, digest));
+    String enclosed = submit(new byte[] {1});
+
+    assertThat(as("ada", "approve", enclosed, "--digest", digest.hex())).isEqualTo(1);
+    assertThat(as("ada", "approve", id, "--digest", digest.hex().substring(0, 32))).isEqualTo(6);
+    assertThat(view(id).people().approved()).isEmpty();
+    assertThat(as("ada", "approve", id, "--digest", digest.hex().toUpperCase(Locale.ROOT)))
+        .isZero();
+    assertThat(view(id).people().approved()).containsExactly("ada");
+  }
+
+  @Test
   void saysWhatIsWrongWithACard() throws Exception {
     String id = submit("A bill of lading.");
     Path pin = Files.writeString(folder.resolve("pin"), "00000000");
@@ -195,9 +210,11 @@ class PeopleCommandsTest {
   }
 
   private static String submit(byte[] octets) throws Exception {
+    return submit(Document.read(new ByteArrayInputStream(octets), List.of("SHA-256")));
+  }
+
+  private static String submit(Document document) throws Exception {
     SignatureAlgorithm algorithm = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
-    Document document =
-        Document.read(new ByteArrayInputStream(octets), List.of(algorithm.hashAlgorithm()));
     try (Session session = Session.open(ring)) {
       SignedRequest request =
           session

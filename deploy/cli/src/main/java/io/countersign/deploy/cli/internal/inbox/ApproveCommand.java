@@ -6,6 +6,7 @@ import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -51,6 +52,8 @@ public final class ApproveCommand implements Callable<Integer> {
 
   @Mixin private DocumentOptions document = new DocumentOptions();
 
+  @Mixin private SpokenDigest digest = new SpokenDigest();
+
   @Option(
       names = "--valid-for",
       paramLabel = "DURATION",
@@ -73,12 +76,14 @@ public final class ApproveCommand implements Callable<Integer> {
     }
     try (Approver person = Approver.open(options)) {
       Approver.VerifiedRequest asked = person.asked(RequestIds.resolve(request, person.inbox()));
-      Optional<Octets> content = read(person, asked);
+      Optional<Octets> content = digest.isGiven() ? Optional.empty() : read(person, asked);
+      Review review =
+          digest.isGiven()
+              ? digest.confirm(asked.signed().request(), document.isGiven())
+              : document.review(person, asked, content);
       Octets enclosed = asked.enclosesDocument() ? content.orElse(null) : null;
       Sheet sheet =
-          Sheet.of(person, asked)
-              .following(predecessors(person, asked, enclosed))
-              .showing(document.review(person, asked, content));
+          Sheet.of(person, asked).following(predecessors(person, asked, enclosed)).showing(review);
       if (!options.json()) {
         sheet.lines().forEach(Console::say);
       }
@@ -149,7 +154,10 @@ public final class ApproveCommand implements Callable<Integer> {
     if (!asked.enclosesDocument()) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "only the document's digest was sent: name your own copy with --document FILE");
+          "only the document's digest was sent: name your own copy with --document FILE"
+              + (SpokenDigest.suits(asked.signed().request())
+                  ? ", or ask the requester for the digest and give it with --digest HEX"
+                  : ""));
     }
     return Optional.of(person.content(asked));
   }
