@@ -8,12 +8,15 @@ import io.countersign.client.internal.openpgp.ClearSignedFormat;
 import io.countersign.client.internal.openpgp.OpenPgpFormat;
 import io.countersign.client.internal.sigstore.SigstoreFormat;
 import io.countersign.client.internal.ssh.SshSigFormat;
+import io.countersign.client.internal.timestamp.TimeStampFormat;
 import java.util.List;
 
 /** The signature formats that this build knows. */
 public final class Formats {
   private static final List<SignatureFormat> ALL =
       List.of(
+          // A time-stamp token is CMS too, so it is tried first.
+          new TimeStampFormat(),
           new CmsFormat(),
           new JwsFormat(),
           new JarFormat(),
