@@ -85,6 +85,10 @@ final class PublicKeyCommand implements Callable<Integer> {
     }
     OutputFile target =
         OutputFile.of(output, OutputFile.Existing.forced(force), CommandInputs.of(options));
+    if (form.equals("der") && !options.json() && target.mayBeTerminal()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "DER is binary and is not written to a terminal: use --output FILE");
+    }
     try (Session session =
         openPgp ? Session.current(options.existing()) : Session.open(options.existing())) {
       Ring.KeySet key = session.key(name);
