@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The ring keeps a CA's state: a second requester finishes, lists and revokes after the coordinator was killed, two revocations
-# at once both hold, and a CRL of 100,000 entries is signed, extended and fetched.
+# at once both hold, and a CRL of 100,000 entries is signed, extended, reviewed and fetched. Then a renewal, and a key's limits.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
 cd "$work"
@@ -59,6 +59,27 @@ say "one more, after a restart: $((SECONDS - start)) s"
 says 0 'CRL 4' ca crl --fetch
 cmp ca.crl second.crl || fail "the two requesters have different CRLs"
 for name in one two three; do says 2 'certificate revoked' verify ca.crl $name.pem; done
+
+# Without enough approvals the next CRL waits, and an approver sees its one new entry.
+for node in agents-basalt agents-cobalt; do expect 0 "$countersign" node kill $node >/dev/null; done
+last=(revoke --serial 0a:bc --allow-unknown --der)
+id=$(ca "${last[@]}" --wait 1 2>said) && fail "it was signed without approvals"
+keys=$nodes/agents-amber/keys
+says 0 'newly revoked: serial 0xabc' env COUNTERSIGN_CARD="$keys/ada.p12" COUNTERSIGN_PIN_FILE="$keys/ada.pin" "$countersign" inbox "$id"
+say "$(grep '^content' said)"
+expect 0 "$countersign" node start agents-basalt >/dev/null
+says 0 'CRL 5, entries: 100004' ca "${last[@]}" --wait 240
+expect 0 "$countersign" node start agents-cobalt >/dev/null
+
+says 0 renewed.pem ca init --renew -o renewed.pem
+other chain | cmp - renewed.pem || fail "the ring keeps the old root"
+says 0 'one.pem: OK' openssl verify -x509_strict -CAfile renewed.pem one.pem
+
+"$countersign" admin limits ca --permit dns:example.com --max-lifetime 90d >said 2>&1 || fail "$(cat said)"
+says 0 within.pem ca issue one.csr --profile server -o within.pem
+says 3 'example.org' ca issue one.csr --profile server --san DNS:www.example.org -o outside.pem
+say "$(tail -1 said)"
+[ -z "$(find . -name '*.pending')" ] || fail "a pending file is left"
 
 expect 0 "$countersign" down
 [ -z "$(leftovers)" ] || fail "left behind: $(leftovers)"

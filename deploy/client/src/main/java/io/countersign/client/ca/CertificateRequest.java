@@ -6,11 +6,13 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.List;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.RuntimeOperatorException;
 import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
@@ -86,8 +88,13 @@ public final class CertificateRequest {
   }
 
   private static boolean isSigned(PKCS10CertificationRequest csr, PublicKey key) {
+    JcaContentVerifierProviderBuilder verifiers = new JcaContentVerifierProviderBuilder();
+    if (csr.getSignatureAlgorithm().getAlgorithm().equals(PKCSObjectIdentifiers.id_RSASSA_PSS)) {
+      // The JDK lacks the names that the builder uses for PSS. This provider is slow to load.
+      verifiers.setProvider(new BouncyCastleProvider());
+    }
     try {
-      return csr.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key));
+      return csr.isSignatureValid(verifiers.build(key));
     } catch (PKCSException
         | OperatorCreationException
         | RuntimeOperatorException

@@ -1,5 +1,6 @@
 package io.countersign.client.ca;
 
+import io.countersign.client.ca.internal.NameText;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -81,7 +82,7 @@ record Issuer(CaKey key, List<X509Certificate> chain) {
   }
 
   static String subject(X509Certificate certificate) {
-    return certificate.getSubjectX500Principal().getName();
+    return NameText.of(certificate.getSubjectX500Principal());
   }
 
   X509Certificate certificate() {

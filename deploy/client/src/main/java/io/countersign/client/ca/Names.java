@@ -1,5 +1,6 @@
 package io.countersign.client.ca;
 
+import io.countersign.client.ca.internal.NameText;
 import io.countersign.protocol.evidence.Name;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -78,7 +79,7 @@ final class Names {
 
   static String text(X500Name name) {
     try {
-      return new X500Principal(name.getEncoded()).getName();
+      return NameText.of(new X500Principal(name.getEncoded()));
     } catch (IOException | IllegalArgumentException e) {
       return name.toString();
     }

@@ -26,6 +26,7 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,7 @@ class CertificateRequestTest {
     for (byte[] der :
         List.of(
             csr(RSA, "SHA256withRSA"),
+            csr(RSA, "SHA256withRSAandMGF1"),
             csr(pair("EC", 256), "SHA256withECDSA"),
             csr(pair("Ed25519", 255), "Ed25519"))) {
       assertThat(CertificateRequest.parse(der).subject()).isEqualTo("CN=www");
@@ -112,6 +114,8 @@ class CertificateRequestTest {
             "URI:/path")) {
       refused("is not", () -> request.withNames(List.of(bad)));
     }
+    assertThat(request.withSubject("emailAddress=a@example.com, CN=A").subject())
+        .isEqualTo("EMAILADDRESS=a@example.com,CN=A");
     refused("must begin with DNS:", () -> request.withNames(List.of("example.com")));
     refused("not a distinguished name", () -> request.withSubject("/O=Example/CN=www"));
     refused("control character", () -> request.withSubject("CN=a\\1b[2J"));
@@ -176,11 +180,13 @@ class CertificateRequestTest {
   }
 
   private static byte[] csr(KeyPair pair, String algorithm) throws Exception {
+    JcaContentSignerBuilder signer =
+        new JcaContentSignerBuilder(algorithm).setSecureRandom(seeded());
+    if (algorithm.endsWith("MGF1")) {
+      signer.setProvider(new BouncyCastleProvider());
+    }
     return new JcaPKCS10CertificationRequestBuilder(new X500Name("CN=www"), pair.getPublic())
-        .build(
-            new JcaContentSignerBuilder(algorithm)
-                .setSecureRandom(seeded())
-                .build(pair.getPrivate()))
+        .build(signer.build(pair.getPrivate()))
         .getEncoded();
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.client.ca.internal.NameText;
 import io.countersign.client.ca.internal.PkiFile;
 import java.io.ByteArrayOutputStream;
 import java.security.cert.CertificateEncodingException;
@@ -28,14 +29,14 @@ final class CertificateText {
     return "certificate %s of '%s' is valid until %s"
         .formatted(
             certificate.getSerialNumber().toString(16),
-            certificate.getSubjectX500Principal().getName(),
+            NameText.of(certificate.getSubjectX500Principal()),
             certificate.getNotAfter().toInstant());
   }
 
   static Map<String, Object> fields(X509Certificate certificate) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("serial", certificate.getSerialNumber().toString(16));
-    fields.put("subject", certificate.getSubjectX500Principal().getName());
+    fields.put("subject", NameText.of(certificate.getSubjectX500Principal()));
     fields.put("notBefore", certificate.getNotBefore().toInstant().toString());
     fields.put("notAfter", certificate.getNotAfter().toInstant().toString());
     fields.put("ca", certificate.getBasicConstraints() >= 0);
