@@ -57,8 +57,9 @@ find apt/var/lib/apt/lists -name '*Release' -delete
 expect 100 BADSIG apt-get update --error-on=any
 
 # Git tags, with both kinds of signature.
-command git init -q project
 git() { command git -C project -c user.name=Example -c user.email=release@example.org -c gpg.ssh.allowedSignersFile="$PWD/allowed_signers" "$@"; }
+mkdir project
+git init -q
 git commit -q --allow-empty -m 'First'
 printf 'object %s\ntype commit\ntag v1.0\ntagger %s\n\nRelease 1.0\n' "$(git rev-parse HEAD)" "$(git var GIT_COMMITTER_IDENT)" >tag
 sed 's/Release 1.0/Release 2.0/' tag >changed
