@@ -155,7 +155,10 @@ public final class CrlReview {
             + " of "
             + Asn1Text.of(previous.fields().getThisUpdate())
             + ", which this key signed");
-    if (!number(crl).equals(base.add(BigInteger.ONE))) {
+    if (crl.fields().equals(previous.fields())
+        && added.count + changed.count + dropped.count == 0) {
+      page.note("That is this CRL: it is signed already.");
+    } else if (!number(crl).equals(base.add(BigInteger.ONE))) {
       page.warn(
           "its number is %s, so it does not directly follow CRL %s".formatted(number(crl), base));
     }

@@ -40,6 +40,12 @@ class CrlReviewTest {
   }
 
   @Test
+  void aCrlThatIsStoredAlreadyIsNoGap() throws Exception {
+    CertificateList crl = crl(2, 1, 3, CRLReason.superseded);
+    assertThat(review(crl, Optional.of(signed(crl))).warnings()).isEmpty();
+  }
+
+  @Test
   void warnsOfDroppedEntriesAndAGap() throws Exception {
     Review review =
         review(

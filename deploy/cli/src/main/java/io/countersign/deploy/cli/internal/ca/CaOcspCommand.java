@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "ocsp",
     description = {
-      "Sign OCSP responses in advance, one file SERIAL.der for each certificate.",
+      "Sign OCSP responses in advance.",
+      "Each certificate gets one file, SERIAL.der.",
       "The status is that of the newest CRL. People approve up to 1,000 responses as one batch.",
       "Example: countersign ca ocsp --all --key ca -o responses"
     },
