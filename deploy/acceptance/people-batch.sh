@@ -46,8 +46,8 @@ says 3 'not approved' "$countersign" sign one.txt --grant
 says 0 'grant' at cy approve "$id" --yes
 says 0 "$id" "$countersign" grant --count 2 --valid 2h
 says 0 '' "$countersign" sign one.txt --grant
-for node in coordinator-1 amber; do says 0 '' "$countersign" node kill $node; done
-says 0 '' "$countersign" node start coordinator-1
+for node in coordinator amber; do says 0 '' "$countersign" node kill $node; done
+says 0 '' "$countersign" node start coordinator
 until_true 60 "$countersign" grant list
 says 0 '' "$countersign" sign two.txt --grant
 for name in one two; do verified $name.txt; done

@@ -9,10 +9,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.countersign.coordinator.MandateSamples;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.testing.TestCrls;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
@@ -96,6 +98,14 @@ class ApiDescriptionTest {
     calls.put("events", () -> api.send(shown + "/events", "", ""));
     calls.put(
         "cancel", () -> api.send("/v1/requests/" + cancelled.id().hex() + "/cancel", "{}", ""));
+    MandateSamples samples = new MandateSamples(RING, Instant.now());
+    Mandate grant = samples.grant(1);
+    api.send("/v1/requests", MandateSamples.body(grant.parent(), grant.content(), Map.of()), "");
+    String end = "{\"statement\": \"" + samples.end(grant) + "\"}";
+    calls.put("listGrants", () -> api.send("/v1/requests/grants", "", ""));
+    calls.put(
+        "endMandate",
+        () -> api.send("/v1/requests/" + grant.parent().id().hex() + "/end", end, ""));
     calls.put("signature", () -> api.send(shown + "/signature", "", ""));
     calls.put("evidence", () -> api.send(shown + "/evidence", "", ""));
     calls.put("showKey", () -> api.send("/v1/keys/main", "", ""));
