@@ -17,6 +17,7 @@ verify() { openssl verify -x509_strict -crl_check -CAfile root.pem -CRLfile "$@"
 restart_coordinator() {
   expect 0 "$countersign" node kill coordinator >/dev/null
   expect 0 "$countersign" node start coordinator >/dev/null
+  until_true 120 ca chain
 }
 
 "$countersign" up --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --wait 300 >said 2>&1 || fail "$(cat said)"
