@@ -115,7 +115,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
     if (alone) {
       throw new CommandFailure(
-          ExitCode.LOCAL, file + " is no file that holds a signature: give FILE, then SIGNATURE");
+          ExitCode.LOCAL, file + " holds no signature of its own: give FILE, then SIGNATURE");
     }
     return proven ? withEvidence() : withKey();
   }
