@@ -200,6 +200,9 @@ public final class SigningRule {
     String cause =
         "key %s signs only content that its devices can inspect, %s"
             .formatted(key.name(), large ? "at most " + most : "never a digest alone");
+    if (large && limit < LargeContent.MAX_BYTES && hasPurpose(key, ContentKind.CRL.purpose())) {
+      cause += ", or 8 MiB for a TBSCertList in DER";
+    }
     return violation(
         Reason.DIGEST,
         document ? cause + "; " + lifting(key) : cause + "; use a key of purpose document");
