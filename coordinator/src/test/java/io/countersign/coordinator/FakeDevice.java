@@ -1,5 +1,7 @@
 package io.countersign.coordinator;
 
+import io.countersign.protocol.evidence.internal.Use;
+import java.util.OptionalInt;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
@@ -77,10 +79,10 @@ public final class FakeDevice {
       return new DeviceProtocol.Vetoed(m.request(), name);
     }
     if (message instanceof DeviceProtocol.Prepare m) {
-      return voted(m);
+      return voted(m, OptionalInt.empty());
     }
     if (message instanceof DeviceProtocol.PrepareUse m) {
-      return voted(m.prepare());
+      return voted(m.prepare(), Use.grantSlot(SignedRequest.again(m.use().parent()), m.use().slot()));
     }
     if (message instanceof DeviceProtocol.SignPartially m) {
       return partial(m);
@@ -123,11 +125,11 @@ public final class FakeDevice {
         .toList();
   }
 
-  private DeviceProtocol voted(DeviceProtocol.Prepare m) {
+  private DeviceProtocol voted(DeviceProtocol.Prepare m, OptionalInt grantSlot) {
     SignedRequest request = SignedRequest.verified(m.signedRequest(), ring.ring());
     ResolvedRequest resolved =
         ResolvedRequest.of(request, Optional.ofNullable(m.content()), ring.ring());
-    SessionHeader header = resolved.header(m.plan().attempt(), m.plan().row(), m.plan().signers());
+    SessionHeader header = resolved.header(m.plan().attempt(), m.plan().row(), m.plan().signers(), grantSlot);
     if (!header.hash().octets().equals(m.header())) {
       return refused(m.request(), m.plan().attempt(), "header:hash");
     }

@@ -4,6 +4,7 @@ import static io.countersign.device.Refusals.assertRefuses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.GrantSlots;
 import io.countersign.device.internal.ledger.Slot;
@@ -57,7 +58,19 @@ class MandateDeviceTest {
   }
 
   private static TestAttempt attempt(Mandate mandate, String name) {
-    return attempt(MAKE.use(mandate, name).sign());
+    return attempt(mandate, MAKE.use(mandate, name).sign(), 0);
+  }
+
+  private static TestAttempt attempt(Mandate mandate, SignedRequest use, int slot) {
+    return new TestAttempt(use, attempt(use).plan(), Use.grantSlot(mandate.parent().request(), slot));
+  }
+
+  private static PrepareUse use(Mandate mandate, SignedRequest use, int slot, List<String> approvals) {
+    TestAttempt attempt = attempt(mandate, use, slot);
+    Octets content = TestMandates.content(use.request().name());
+    return new PrepareUse(
+        new Prepare(use.id(), use.jws().text(), content, attempt.plan(), attempt.hash(), approvals),
+        TestMandates.slot(mandate, slot));
   }
 
   private static Prepare prepare(SignedRequest use, List<String> approvals) {
@@ -66,8 +79,7 @@ class MandateDeviceTest {
   }
 
   private static PrepareUse use(Mandate mandate, SignedRequest use, int slot) {
-    return new PrepareUse(
-        prepare(use, Bench.approvals(mandate.parent(), 1)), TestMandates.slot(mandate, slot));
+    return use(mandate, use, slot, Bench.approvals(mandate.parent(), 1));
   }
 
   private static PrepareUse use(Mandate mandate, String name, int slot) {
@@ -75,8 +87,7 @@ class MandateDeviceTest {
   }
 
   private static PrepareUse use(Mandate mandate, String name, List<String> approvals) {
-    return new PrepareUse(
-        prepare(MAKE.use(mandate, name).sign(), approvals), TestMandates.slot(mandate, 0));
+    return use(mandate, MAKE.use(mandate, name).sign(), 0, approvals);
   }
 
   private static Veto end(Mandate ended, Mandate named, String signer) {
@@ -117,8 +128,27 @@ class MandateDeviceTest {
       device.ask(use(mandate, "b.exe", 1), Voted.class);
       device.restart();
       device.ask(attempt(mandate, "a.jar").signPartially(), PartiallySigned.class);
-      device.ask(attempt(mandate, "b.exe").signPartially(), PartiallySigned.class);
+      device.ask(attempt(mandate, MAKE.use(mandate, "b.exe").sign(), 1).signPartially(), PartiallySigned.class);
     }
+  }
+
+  @Test
+  void allSignersMustVoteForTheSameSlotOfAGrant() {
+    SignedRequest request = MAKE.use(GRANT, "a.jar").sign();
+    assertRefuses(
+        device,
+        new PrepareUse(use(GRANT, request, 0).prepare(), TestMandates.slot(GRANT, 1)),
+        Code.BAD_REQUEST,
+        "header:hash");
+
+    device.ask(use(GRANT, request, 1), Voted.class);
+    TestAttempt own = attempt(GRANT, request, 1);
+    TestAttempt other = attempt(GRANT, request, 0);
+    device.ask(own.signPartially(List.of(own.vote(1), other.vote(2), own.vote(3))), Refused.class);
+    device.ask(own.signPartially(), PartiallySigned.class);
+    device.restart();
+    device.ask(own.prove(), DeviceProtocol.Proved.class);
+    assertThat(own.header().salt()).isEqualTo(attempt(request).header().salt());
   }
 
   @Test
@@ -178,7 +208,7 @@ class MandateDeviceTest {
             Bench.approvals(GRANT.parent(), 1).subList(0, 1))) {
       assertRefuses(device, use(GRANT, "a.jar", approvals), Code.NOT_AUTHORIZED, "quorum");
     }
-    assertRefuses(device, use(GRANT, "a.jar", 0).prepare(), Code.NOT_AUTHORIZED, "quorum");
+    assertRefuses(device, prepare(MAKE.use(GRANT, "a.jar").sign(), Bench.approvals(GRANT.parent(), 1)), Code.NOT_AUTHORIZED, "quorum");
   }
 
   @Test

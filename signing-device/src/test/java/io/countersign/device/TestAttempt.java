@@ -1,5 +1,7 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.check.SessionHeaders;
+import java.util.OptionalInt;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.BigEndian;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
@@ -27,7 +29,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** One attempt from the coordinator's point of view, with access to all signers' identity keys. */
-record TestAttempt(SignedRequest request, Plan plan) {
+record TestAttempt(SignedRequest request, Plan plan, OptionalInt grantSlot) {
+
+  TestAttempt(SignedRequest request, Plan plan) {
+    this(request, plan, OptionalInt.empty());
+  }
 
   static TestAttempt parallel(int number, Integer... signers) {
     SignedRequest request = Bench.request("any");
@@ -40,11 +46,11 @@ record TestAttempt(SignedRequest request, Plan plan) {
   }
 
   Octets hash() {
-    return Bench.hash(request, plan);
+    return header().hash().octets();
   }
 
   SessionHeader header() {
-    return Bench.header(request, plan);
+    return new SessionHeaders(Bench.RING).header(Bench.keyOf(request), request.request(), request.id(), plan, grantSlot);
   }
 
   PublicRecord record() {

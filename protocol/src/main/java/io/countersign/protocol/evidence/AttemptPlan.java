@@ -1,5 +1,7 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.thresholdrsa.Enc;
+import java.util.OptionalInt;
 import io.countersign.protocol.thresholdrsa.DerivedSalt;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -50,6 +52,17 @@ public record AttemptPlan(
    * @param requestId SHA-256 of the request's payload
    */
   public SessionHeader header(Ring.KeySet key, SigningRequest request, Octets requestId) {
+    return header(key, request, requestId, OptionalInt.empty());
+  }
+
+  /**
+   * Derives the session header of a request that may be made under a grant. The session id then
+   * covers the slot, so votes count only together with votes for the same slot.
+   *
+   * @param grantSlot the request's slot in a grant, from 0; empty for any other request
+   */
+  public SessionHeader header(
+      Ring.KeySet key, SigningRequest request, Octets requestId, OptionalInt grantSlot) {
     SignatureAlgorithm algorithm = request.algorithm();
     SessionId sessionId =
         SessionId.derive(
@@ -62,6 +75,10 @@ public record AttemptPlan(
             signers,
             signers.stream().map(i -> Octets.ofHex(key.device(i).identity()).sha256()).toList(),
             attempt);
+    if (grantSlot.isPresent()) {
+      Enc bound = new Enc().text("countersign/grant-session").octets(sessionId.octets()).number(grantSlot.getAsInt());
+      sessionId = new SessionId(bound.sha256());
+    }
     Octets salt =
         DerivedSalt.derive(
             key.modulus(),

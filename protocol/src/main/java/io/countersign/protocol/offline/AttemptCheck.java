@@ -1,5 +1,6 @@
 package io.countersign.protocol.offline;
 
+import java.util.OptionalInt;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -46,7 +47,7 @@ final class AttemptCheck {
    *     header:mode} if it has no sharing for the mode
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed if the header is invalid
    */
-  AttemptCheck(Ring ring, Ring.KeySet key, SignedRequest request, EvidenceFile file) {
+  AttemptCheck(Ring ring, Ring.KeySet key, SignedRequest request, EvidenceFile file, OptionalInt grantSlot) {
     this.ring = ring;
     this.key = key;
     this.signers = file.signers();
@@ -65,7 +66,7 @@ final class AttemptCheck {
     int row = record.phf().number(file.row());
     AttemptPlan plan =
         new AttemptPlan(file.attempt(), mode, record.keyId(), record.epoch(), row, indices);
-    this.header = plan.header(key, request.request(), request.id());
+    this.header = plan.header(key, request.request(), request.id(), grantSlot);
     record.checkHeader(header);
     this.message = record.encode(header);
   }

@@ -1,5 +1,6 @@
 package io.countersign.protocol.offline;
 
+import java.util.OptionalInt;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -120,12 +121,14 @@ public final class EvidenceCheck {
     if (file.signers().isEmpty()) {
       throw EvidenceFile.missing("the list of partial signatures");
     }
-    AttemptCheck attempt = new AttemptCheck(ring, key, request, file);
     Instant then = release.judged(asked);
     request.requireValidAt(then);
     request.requireRequesterIn(ring);
     Optional<Use> use = file.use();
     Optional<Mandate> mandate = use.map(one -> one.check(request, ring, then));
+    OptionalInt grantSlot =
+        mandate.map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot())).orElse(OptionalInt.empty());
+    AttemptCheck attempt = new AttemptCheck(ring, key, request, file, grantSlot);
     Map<String, List<Approver>> approvers = approvers(attempt.devices(), mandate, then);
     List<Findings.Device> devices = new ArrayList<>();
     approvers.forEach(

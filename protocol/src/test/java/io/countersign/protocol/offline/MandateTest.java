@@ -3,6 +3,7 @@ package io.countersign.protocol.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.OptionalInt;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Batch;
@@ -54,7 +55,11 @@ class MandateTest {
 
   /** Returns the evidence of a request whose signers hold the approvals of a mandate. */
   private static EvidenceFile evidence(SignedRequest use, Mandate approved) {
-    EvidenceFile own = TestEvidence.of(MADE, use, AT);
+    return evidence(use, approved, OptionalInt.empty());
+  }
+
+  private static EvidenceFile evidence(SignedRequest use, Mandate approved, OptionalInt grantSlot) {
+    EvidenceFile own = TestEvidence.of(MADE, use, AT, grantSlot);
     List<EvidenceFile.Signer> signers =
         own.signers().stream()
             .map(
@@ -145,7 +150,7 @@ class MandateTest {
   @Test
   void evidenceShowsTheGrantAndWhoApprovedIt() {
     EvidenceFile file =
-        evidence(MAKE.use(GRANT, "a").sign(), GRANT).under(TestMandates.slot(GRANT, 2));
+        evidence(MAKE.use(GRANT, "a").sign(), GRANT, OptionalInt.of(2)).under(TestMandates.slot(GRANT, 2));
     EvidenceReport report = report(file);
     assertThat(file.v()).isEqualTo(2);
     assertThat(report.cover())
@@ -153,6 +158,13 @@ class MandateTest {
             new EvidenceReport.Cover(
                 "grant", GRANT.parent().id().hex(), 3, 5, GRANT.notBefore(), GRANT.notAfter()));
     assertThat(report.findings().devices().get(0).approved()).contains("agent-1-1", "agent-1-2");
+  }
+
+  @Test
+  void evidenceCannotClaimAnotherSlotThanTheDevicesVotedFor() {
+    EvidenceFile file = evidence(MAKE.use(GRANT, "a").sign(), GRANT, OptionalInt.of(2));
+    assertThatThrownBy(() -> report(file.under(TestMandates.slot(GRANT, 3))))
+        .hasMessageStartingWith("vote:signature");
   }
 
   @Test

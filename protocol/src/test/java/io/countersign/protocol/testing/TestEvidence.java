@@ -1,5 +1,6 @@
 package io.countersign.protocol.testing;
 
+import java.util.OptionalInt;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.AttemptPlan;
@@ -60,6 +61,10 @@ public final class TestEvidence {
    * @param liar index of the device whose value is wrong; 0 if all are right
    */
   private TestEvidence(TestRing ring, SignedRequest request, Instant at, int attempt, int liar) {
+    this(ring, request, at, attempt, liar, OptionalInt.empty());
+  }
+
+  private TestEvidence(TestRing ring, SignedRequest request, Instant at, int attempt, int liar, OptionalInt grantSlot) {
     this.ring = ring;
     this.request = request;
     this.at = at;
@@ -72,13 +77,18 @@ public final class TestEvidence {
     int row = record.phf().rowsSeparating(signers).get(0);
     this.header =
         new AttemptPlan(attempt, mode, record.keyId(), record.epoch(), row, signers)
-            .header(key, request.request(), request.id());
+            .header(key, request.request(), request.id(), grantSlot);
     this.message = record.encode(header);
   }
 
   /** Evidence of a first attempt. */
   public static EvidenceFile of(TestRing ring, SignedRequest request, Instant at) {
     return new TestEvidence(ring, request, at, 1, 0).file();
+  }
+
+  /** The same for a request that may have a slot in a grant. */
+  public static EvidenceFile of(TestRing ring, SignedRequest request, Instant at, OptionalInt grantSlot) {
+    return new TestEvidence(ring, request, at, 1, 0, grantSlot).file();
   }
 
   /** The same of another attempt. */

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.event;
 
+import java.util.OptionalInt;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Use;
@@ -30,6 +31,11 @@ public record MandateState(
     public Use use(Octets mandateContent) {
       return new Use(mandate.jws().text(), mandateContent, slot);
     }
+  }
+
+  /** Returns the slot that the session id covers, if this is a use of a grant. */
+  public OptionalInt grantSlot() {
+    return cover.map(one -> Use.grantSlot(one.mandate().request(), one.slot())).orElse(OptionalInt.empty());
   }
 
   /** Returns the number of used slots. */

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.event;
 
+import java.util.OptionalInt;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.AttemptPlan;
@@ -38,7 +39,7 @@ public final class ResolvedRequest {
   private volatile boolean allowedByRevision;
 
   /** A cached header with the arguments that it was derived from. */
-  private record Known(int attempt, int row, List<Integer> signers, SessionHeader header) {}
+  private record Known(int attempt, int row, List<Integer> signers, OptionalInt grantSlot, SessionHeader header) {}
 
   private ResolvedRequest(
       SignedRequest request, Optional<Octets> content, Ring.KeySet key, SigningMode mode) {
@@ -303,21 +304,21 @@ public final class ResolvedRequest {
    * Returns an attempt's session header. Its session id and salt are derived, so it is the same
    * after a restart.
    */
-  public SessionHeader header(int attempt, int row, List<Integer> signers) {
+  public SessionHeader header(int attempt, int row, List<Integer> signers, OptionalInt grantSlot) {
     Known last = known;
     if (last == null
         || last.attempt() != attempt
         || last.row() != row
-        || !last.signers().equals(signers)) {
-      last = new Known(attempt, row, signers, derived(attempt, row, signers));
+        || !last.signers().equals(signers) || !last.grantSlot().equals(grantSlot)) {
+      last = new Known(attempt, row, signers, grantSlot, derived(attempt, row, signers, grantSlot));
       known = last;
     }
     return last.header();
   }
 
-  private SessionHeader derived(int attempt, int row, List<Integer> signers) {
+  private SessionHeader derived(int attempt, int row, List<Integer> signers, OptionalInt grantSlot) {
     return new AttemptPlan(attempt, mode, record.keyId(), record.epoch(), row, signers)
-        .header(key, request(), id());
+        .header(key, request(), id(), grantSlot);
   }
 
   /** Returns the padded document hash, which each device also computes for itself. */

@@ -1,5 +1,7 @@
 package io.countersign.protocol.evidence.internal;
 
+import io.countersign.protocol.evidence.SigningRequest;
+import java.util.OptionalInt;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -15,6 +17,15 @@ import java.time.Instant;
  * @param slot the index of a batch's entry, or the number of a grant's signature; from 0
  */
 public record Use(String parent, Octets content, int slot) {
+
+  /**
+   * Returns the slot that the session id covers: a grant's. A batch's list binds each of its own.
+   *
+   * @param parent the request of the batch or grant
+   */
+  public static OptionalInt grantSlot(SigningRequest parent, int slot) {
+    return parent.purpose().equals(Grant.PURPOSE) ? OptionalInt.of(slot) : OptionalInt.empty();
+  }
 
   /**
    * Verifies the mandate, and requires that it is in force and that a request fits it. The request

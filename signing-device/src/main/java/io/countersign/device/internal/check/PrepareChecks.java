@@ -1,5 +1,7 @@
 package io.countersign.device.internal.check;
 
+import io.countersign.protocol.evidence.internal.Use;
+import java.util.OptionalInt;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AdminDocument;
@@ -36,9 +38,14 @@ public final class PrepareChecks {
   private final ShareInventory holdings;
   private final DeviceLimits limits;
 
-  /** A request and plan that passed the checks. */
+  /**
+   * A request and plan that passed the checks.
+   *
+   * @param mandate the batch or grant that the request fits
+   * @param grantSlot the slot that the header covers
+   */
   public record Checked(
-      SignedRequest request, Ring.KeySet key, int index, Plan plan, HeaderHash header) {}
+      SignedRequest request, Ring.KeySet key, int index, Plan plan, HeaderHash header, Optional<Mandate> mandate, OptionalInt grantSlot) {}
 
   public PrepareChecks(Ring ring, Ring.Party self, ShareInventory holdings, DeviceLimits limits) {
     this.ring = ring;
@@ -48,12 +55,17 @@ public final class PrepareChecks {
     this.limits = limits;
   }
 
+  /** Checks a request that comes without a batch or grant. */
+  public Checked check(Prepare prepare, Instant now) {
+    return check(prepare, Optional.empty(), now);
+  }
+
   /**
    * Runs all checks, in the order given in docs/cryptography.md.
    *
    * @throws RefusalException or EvidenceException or CheckFailed, for the first check that fails
    */
-  public Checked check(Prepare prepare, Instant now) {
+  public Checked check(Prepare prepare, Optional<Use> use, Instant now) {
     SignedRequest request = SignedRequest.verified(prepare.signedRequest(), ring);
     checkId(prepare.request(), request);
     request.requireRequesterIn(ring);
@@ -63,8 +75,11 @@ public final class PrepareChecks {
     checkContent(key, request, prepare.content());
     LimitRule.require(ring, key, request.request(), prepare.content(), now);
     PublicRecord record = family(request.request(), key, prepare.plan());
-    HeaderHash header = header(request, key, index, record, prepare);
-    return new Checked(request, key, index, prepare.plan(), header);
+    Optional<Mandate> mandate = use.map(one -> one.check(request, ring, now));
+    OptionalInt grantSlot =
+        mandate.map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot())).orElse(OptionalInt.empty());
+    HeaderHash header = header(request, key, index, record, prepare, grantSlot);
+    return new Checked(request, key, index, prepare.plan(), header, mandate, grantSlot);
   }
 
   /**
@@ -215,7 +230,7 @@ public final class PrepareChecks {
   }
 
   private HeaderHash header(
-      SignedRequest request, Ring.KeySet key, int index, PublicRecord record, Prepare prepare) {
+      SignedRequest request, Ring.KeySet key, int index, PublicRecord record, Prepare prepare, OptionalInt grantSlot) {
     Plan plan = prepare.plan();
     if (plan.attempt() < 1 || plan.attempt() > limits.largestAttempt()) {
       throw new RefusalException(
@@ -225,7 +240,7 @@ public final class PrepareChecks {
     }
     checkIndices(key, plan.signers());
     sessions.requireActive(key, plan.signers());
-    SessionHeader header = sessions.header(key, request.request(), request.id(), plan);
+    SessionHeader header = sessions.header(key, request.request(), request.id(), plan, grantSlot);
     record.checkHeader(header); // header:key, :epoch, :mode, :signers, :row
     if (!plan.signers().contains(index)) {
       throw new RefusalException(

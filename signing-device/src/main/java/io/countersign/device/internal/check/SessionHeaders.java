@@ -1,5 +1,6 @@
 package io.countersign.device.internal.check;
 
+import java.util.OptionalInt;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.Ring;
@@ -28,9 +29,10 @@ public final class SessionHeaders {
    *
    * @param key the key, whose devices the plan names by their indices 1 to n
    * @param requestId SHA-256 of the request's payload
+   * @param grantSlot the request's slot, if it is made under a grant
    */
   public SessionHeader header(
-      Ring.KeySet key, SigningRequest request, Octets requestId, Plan plan) {
+      Ring.KeySet key, SigningRequest request, Octets requestId, Plan plan, OptionalInt grantSlot) {
     return new AttemptPlan(
             plan.attempt(),
             SigningMode.fromLabel(plan.mode()),
@@ -38,7 +40,12 @@ public final class SessionHeaders {
             plan.epoch(),
             plan.row(),
             plan.signers())
-        .header(key, request, requestId);
+        .header(key, request, requestId, grantSlot);
+  }
+
+  /** Computes the session header of a request that is not made under a grant. */
+  public SessionHeader header(Ring.KeySet key, SigningRequest request, Octets requestId, Plan plan) {
+    return header(key, request, requestId, plan, OptionalInt.empty());
   }
 
   /** Returns the device that has the given index in a key, and with it its identity key. */

@@ -243,9 +243,9 @@ public final class DeviceCore {
 
   /** Votes for an attempt if the request, the plan and the quorum pass all checks. */
   private Step vote(Step step, String from, Prepare prepare, Optional<Use> use, Instant now) {
-    PrepareChecks.Checked checked = prepareChecks.check(prepare, now);
+    PrepareChecks.Checked checked = prepareChecks.check(prepare, use, now);
     Optional<Slot> slot =
-        use.map(one -> Slot.of(one.check(checked.request(), ring, now), one.slot()));
+        checked.mandate().map(mandate -> Slot.of(mandate, use.orElseThrow().slot()));
     step.state().ledger().vetoes().requireNone(prepare.request());
     slot.ifPresent(one -> step.state().ledger().vetoes().requireNotEnded(one.mandate().id()));
     Optional<Attempt> known = step.state().ledger().known(checked);

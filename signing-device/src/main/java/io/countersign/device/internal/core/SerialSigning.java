@@ -64,7 +64,7 @@ final class SerialSigning {
     }
     return step.effect(
         new Effect.ExpectProof(
-            sessions.header(voted.key(), request.request(), request.id(), plan)));
+            sessions.header(voted.key(), request.request(), request.id(), plan, voted.grantSlot())));
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.countersign.device.internal.ledger;
 
+import io.countersign.protocol.evidence.internal.Use;
+import java.util.OptionalInt;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -35,8 +37,13 @@ public record Grounds(
    */
   public record Approver(String name, String device, String serial) {}
 
-  /** The request of a batch or grant, without its signature. */
-  public record Parent(Octets id, SigningRequest request) {}
+  /** The request of a batch or grant, without its signature, and the slot that was voted for. */
+  public record Parent(Octets id, SigningRequest request, int slot) {}
+
+  /** Returns the slot that the vote's header covers. */
+  public OptionalInt grantSlot() {
+    return mandate.map(parent -> Use.grantSlot(parent.request(), parent.slot())).orElse(OptionalInt.empty());
+  }
 
   /** Summarizes verified approvals. Names are interned, because thousands of votes repeat them. */
   static Grounds of(SignedRequest request, List<String> texts, Optional<Slot> slot) {
@@ -52,7 +59,7 @@ public record Grounds(
         approvals.stream().map(Grounds::approver).toList(),
         chain,
         approvals.stream().mapToLong(one -> one.approval().expires()).min().orElse(0),
-        slot.map(one -> new Parent(one.mandate().id(), one.mandate().request())));
+        slot.map(one -> new Parent(one.mandate().id(), one.mandate().request(), one.number())));
   }
 
   private static Approver approver(SignedApproval signed) {
