@@ -84,6 +84,31 @@ class MandateRecoveryTest {
     }
   }
 
+  @Test
+  void anEndReachesAGrantThatIsStillToBeRecovered(@TempDir Path folder) {
+    Mandate grant = samples.grant(3);
+    try (FakeNet net = new FakeNet(RING)) {
+      try (TestCoordinator first = TestCoordinator.start(RING, net, folder)) {
+        first.submit(grant.parent(), grant.content().toByteArray());
+      }
+      try (TestCoordinator second = TestCoordinator.start(RING, net, folder)) {
+        CoordinatorCommand.Reply reply = end(second, grant, TestRing.REQUESTER);
+        assertThat(((CoordinatorCommand.Found) reply).view().reason()).isEqualTo("its requester ended it");
+
+        Mandate other = samples.grant(4);
+        second.submit(other.parent(), other.content().toByteArray());
+        assertThat(end(second, other, "stranger")).isInstanceOf(CoordinatorCommand.NotFound.class);
+        assertThat(second.found(other.parent().id(), Duration.ZERO).view().over()).isFalse();
+      }
+    }
+  }
+
+  private CoordinatorCommand.Reply end(TestCoordinator coordinator, Mandate grant, String requester) {
+    return TestCoordinator.await(
+        coordinator.ask(
+            to -> new CoordinatorCommand.EndMandate(grant.parent().id(), requester, samples.end(grant), to)));
+  }
+
   private static void awaitApproval(TestCoordinator coordinator, Mandate mandate) {
     String state = "";
     for (int tries = 0; tries < 400 && !state.equals(RequestView.APPROVED); tries++) {

@@ -13,7 +13,6 @@ import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,10 +55,7 @@ public final class MandateRouter<M> {
   }
 
   public Behavior<M> onEnd(CoordinatorCommand.EndMandate message) {
-    tell(message.id(), new RequestInput.MandateEnded(message.statement()));
-    return requests.onShow(
-        new CoordinatorCommand.Show(
-            message.id(), message.requester(), Duration.ZERO, message.replyTo()));
+    return requests.toRequest(message.id(), new RequestCommand.End(message), message.replyTo());
   }
 
   /** Tells the open uses of a mandate if its approvers' decisions changed, or it ended. */

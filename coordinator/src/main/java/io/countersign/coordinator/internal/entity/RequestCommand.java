@@ -32,6 +32,9 @@ sealed interface RequestCommand {
   /** The requester cancels the request. */
   record Cancel(CoordinatorCommand.Cancel asked) implements RequestCommand {}
 
+  /** The requester ends this batch or grant, with a verified statement. */
+  record End(CoordinatorCommand.EndMandate asked) implements RequestCommand {}
+
   /** Asks this batch or grant to let a use in. */
   record AdmitUse(CoordinatorCommand.SubmitUse asked) implements RequestCommand {}
 

@@ -131,6 +131,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .onCommand(RequestCommand.ShowChains.class, this::onShowChains)
         .onCommand(RequestCommand.Decide.class, this::onDecide)
         .onCommand(RequestCommand.Cancel.class, this::onCancel)
+        .onCommand(RequestCommand.End.class, this::onEnd)
         .onCommand(RequestCommand.CaChecked.class, this::onCaChecked)
         .onCommand(RequestCommand.AdmitUse.class, this::onAdmitUse)
         .onCommand(RequestCommand.Announce.class, this::onAnnounce)
@@ -257,6 +258,16 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       return Effect().none();
     }
     return take(stored, new RequestInput.Cancelled(), after -> asked.replyTo().tell(found(after)));
+  }
+
+  private Effect<RequestEvent, RequestState> onEnd(RequestState stored, RequestCommand.End message) {
+    CoordinatorCommand.EndMandate asked = message.asked();
+    if (!stored.isMandate() || !stored.resolved().request().requester().equals(asked.requester())) {
+      asked.replyTo().tell(new CoordinatorCommand.NotFound(id));
+      return Effect().none();
+    }
+    RequestInput ended = new RequestInput.MandateEnded(asked.statement());
+    return take(stored, ended, after -> asked.replyTo().tell(found(after)));
   }
 
   private Effect<RequestEvent, RequestState> onCaChecked(
