@@ -32,5 +32,6 @@ exits 0 '' "$CS" sign one.txt --grant "$grant" --output again.sig
 cmp one.txt.sig again.sig
 exits 0 'used-up' "$CS" grant list
 exits 0 'its requester ended it' "$CS" grant end "${grant:0:12}"
+exits 0 'countersign grant end' "$CS" cancel "$("$CS" grant --count 1 --valid 1h)"
 exits 3 'its requester ended it' "$CS" sign one.txt --grant "$grant" --output late.sig
 [ ! -e three.txt.sig ] && [ ! -e late.sig ]

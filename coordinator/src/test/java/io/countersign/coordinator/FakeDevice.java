@@ -1,11 +1,10 @@
 package io.countersign.coordinator;
 
-import io.countersign.protocol.evidence.internal.Use;
-import java.util.OptionalInt;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Family;
@@ -30,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A fake device that signs with real shares but checks little. It can be told to lie: its partial
@@ -82,7 +82,8 @@ public final class FakeDevice {
       return voted(m, OptionalInt.empty());
     }
     if (message instanceof DeviceProtocol.PrepareUse m) {
-      return voted(m.prepare(), Use.grantSlot(SignedRequest.again(m.use().parent()), m.use().slot()));
+      return voted(
+          m.prepare(), Use.grantSlot(SignedRequest.again(m.use().parent()), m.use().slot()));
     }
     if (message instanceof DeviceProtocol.SignPartially m) {
       return partial(m);
@@ -129,7 +130,8 @@ public final class FakeDevice {
     SignedRequest request = SignedRequest.verified(m.signedRequest(), ring.ring());
     ResolvedRequest resolved =
         ResolvedRequest.of(request, Optional.ofNullable(m.content()), ring.ring());
-    SessionHeader header = resolved.header(m.plan().attempt(), m.plan().row(), m.plan().signers(), grantSlot);
+    SessionHeader header =
+        resolved.header(m.plan().attempt(), m.plan().row(), m.plan().signers(), grantSlot);
     if (!header.hash().octets().equals(m.header())) {
       return refused(m.request(), m.plan().attempt(), "header:hash");
     }

@@ -93,7 +93,8 @@ class MandateRecoveryTest {
       }
       try (TestCoordinator second = TestCoordinator.start(RING, net, folder)) {
         CoordinatorCommand.Reply reply = end(second, grant, TestRing.REQUESTER);
-        assertThat(((CoordinatorCommand.Found) reply).view().reason()).isEqualTo("its requester ended it");
+        assertThat(((CoordinatorCommand.Found) reply).view().reason())
+            .isEqualTo("its requester ended it");
 
         Mandate other = samples.grant(4);
         second.submit(other.parent(), other.content().toByteArray());
@@ -103,10 +104,36 @@ class MandateRecoveryTest {
     }
   }
 
-  private CoordinatorCommand.Reply end(TestCoordinator coordinator, Mandate grant, String requester) {
+  @Test
+  void theEndOfACancelledGrantStillReachesTheDevices(@TempDir Path folder) {
+    Mandate grant = samples.grant(3);
+    CompletableFuture<DeviceProtocol.Veto> veto = new CompletableFuture<>();
+    try (FakeNet net = new FakeNet(RING);
+        TestCoordinator coordinator = TestCoordinator.start(RING, net, folder)) {
+      net.watch(
+          message -> {
+            if (message instanceof DeviceProtocol.Veto sent) {
+              veto.complete(sent);
+            }
+          });
+      coordinator.submit(grant.parent(), grant.content().toByteArray());
+      TestCoordinator.await(
+          coordinator.ask(
+              to -> new CoordinatorCommand.Cancel(grant.parent().id(), TestRing.REQUESTER, to)));
+
+      end(coordinator, grant, TestRing.REQUESTER);
+
+      assertThat(TestCoordinator.await(veto).request()).isEqualTo(grant.parent().id());
+    }
+  }
+
+  private CoordinatorCommand.Reply end(
+      TestCoordinator coordinator, Mandate grant, String requester) {
     return TestCoordinator.await(
         coordinator.ask(
-            to -> new CoordinatorCommand.EndMandate(grant.parent().id(), requester, samples.end(grant), to)));
+            to ->
+                new CoordinatorCommand.EndMandate(
+                    grant.parent().id(), requester, samples.end(grant), to)));
   }
 
   private static void awaitApproval(TestCoordinator coordinator, Mandate mandate) {

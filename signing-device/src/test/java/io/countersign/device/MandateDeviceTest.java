@@ -4,7 +4,6 @@ import static io.countersign.device.Refusals.assertRefuses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.GrantSlots;
 import io.countersign.device.internal.ledger.Slot;
@@ -29,6 +28,7 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import io.countersign.protocol.wire.DeviceProtocol.PrepareUse;
@@ -62,10 +62,12 @@ class MandateDeviceTest {
   }
 
   private static TestAttempt attempt(Mandate mandate, SignedRequest use, int slot) {
-    return new TestAttempt(use, attempt(use).plan(), Use.grantSlot(mandate.parent().request(), slot));
+    return new TestAttempt(
+        use, attempt(use).plan(), Use.grantSlot(mandate.parent().request(), slot));
   }
 
-  private static PrepareUse use(Mandate mandate, SignedRequest use, int slot, List<String> approvals) {
+  private static PrepareUse use(
+      Mandate mandate, SignedRequest use, int slot, List<String> approvals) {
     TestAttempt attempt = attempt(mandate, use, slot);
     Octets content = TestMandates.content(use.request().name());
     return new PrepareUse(
@@ -128,7 +130,9 @@ class MandateDeviceTest {
       device.ask(use(mandate, "b.exe", 1), Voted.class);
       device.restart();
       device.ask(attempt(mandate, "a.jar").signPartially(), PartiallySigned.class);
-      device.ask(attempt(mandate, MAKE.use(mandate, "b.exe").sign(), 1).signPartially(), PartiallySigned.class);
+      device.ask(
+          attempt(mandate, MAKE.use(mandate, "b.exe").sign(), 1).signPartially(),
+          PartiallySigned.class);
     }
   }
 
@@ -208,7 +212,11 @@ class MandateDeviceTest {
             Bench.approvals(GRANT.parent(), 1).subList(0, 1))) {
       assertRefuses(device, use(GRANT, "a.jar", approvals), Code.NOT_AUTHORIZED, "quorum");
     }
-    assertRefuses(device, prepare(MAKE.use(GRANT, "a.jar").sign(), Bench.approvals(GRANT.parent(), 1)), Code.NOT_AUTHORIZED, "quorum");
+    assertRefuses(
+        device,
+        prepare(MAKE.use(GRANT, "a.jar").sign(), Bench.approvals(GRANT.parent(), 1)),
+        Code.NOT_AUTHORIZED,
+        "quorum");
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.countersign.device;
 
 import io.countersign.device.internal.check.SessionHeaders;
-import java.util.OptionalInt;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.BigEndian;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
@@ -27,6 +26,7 @@ import java.security.Signature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** One attempt from the coordinator's point of view, with access to all signers' identity keys. */
 record TestAttempt(SignedRequest request, Plan plan, OptionalInt grantSlot) {
@@ -50,7 +50,8 @@ record TestAttempt(SignedRequest request, Plan plan, OptionalInt grantSlot) {
   }
 
   SessionHeader header() {
-    return new SessionHeaders(Bench.RING).header(Bench.keyOf(request), request.request(), request.id(), plan, grantSlot);
+    return new SessionHeaders(Bench.RING)
+        .header(Bench.keyOf(request), request.request(), request.id(), plan, grantSlot);
   }
 
   PublicRecord record() {

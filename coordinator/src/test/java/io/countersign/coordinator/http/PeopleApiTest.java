@@ -3,6 +3,7 @@ package io.countersign.coordinator.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.coordinator.MandateSamples;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Ring;
@@ -10,6 +11,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -68,6 +70,36 @@ class PeopleApiTest {
       ApiFixture.json(call(name, path + "/approval", approvals.toString()));
     }
     assertThat(read("cy", path + "?wait=30").at("/view/state").asText()).isEqualTo("signed");
+  }
+
+  @Test
+  void aVetoOfACancelledGrantReachesEveryDevice() throws Exception {
+    Mandate grant = new MandateSamples(MADE, Instant.now()).grant(2);
+    String id = grant.parent().id().hex();
+    CountDownLatch forwarded = new CountDownLatch(3);
+    api.watch(
+        message -> {
+          if (message instanceof DeviceProtocol.Veto veto && veto.request().hex().equals(id)) {
+            forwarded.countDown();
+          }
+        });
+    assertThat(
+            api.send(
+                    "/v1/requests",
+                    MandateSamples.body(grant.parent(), grant.content(), Map.of()),
+                    "")
+                .statusCode())
+        .isEqualTo(202);
+    ApiFixture.json(api.send("/v1/requests/" + id + "/cancel", "{}", ""));
+    String digest = grant.parent().request().digest();
+    Dissent dissent =
+        new Dissent(
+            1, id, "device-1", digest, "cy", Dissent.REFUSE, "no", Instant.now().getEpochSecond());
+    String signed = SignedDissent.sign(dissent, serial("cy"), PEOPLE.signer("cy")).jws().text();
+
+    ApiFixture.json(call("cy", "/v1/inbox/" + id + "/dissent", signed));
+
+    assertThat(forwarded.await(30, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test

@@ -1,8 +1,7 @@
 package io.countersign.protocol.evidence;
 
-import io.countersign.protocol.thresholdrsa.Enc;
-import java.util.OptionalInt;
 import io.countersign.protocol.thresholdrsa.DerivedSalt;
+import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
@@ -12,6 +11,7 @@ import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * The coordinator's choices for one attempt. Devices, coordinators and offline verifiers each
@@ -76,7 +76,11 @@ public record AttemptPlan(
             signers.stream().map(i -> Octets.ofHex(key.device(i).identity()).sha256()).toList(),
             attempt);
     if (grantSlot.isPresent()) {
-      Enc bound = new Enc().text("countersign/grant-session").octets(sessionId.octets()).number(grantSlot.getAsInt());
+      Enc bound =
+          new Enc()
+              .text("countersign/grant-session")
+              .octets(sessionId.octets())
+              .number(grantSlot.getAsInt());
       sessionId = new SessionId(bound.sha256());
     }
     Octets salt =

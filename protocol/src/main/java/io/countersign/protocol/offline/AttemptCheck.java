@@ -1,6 +1,5 @@
 package io.countersign.protocol.offline;
 
-import java.util.OptionalInt;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -28,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /**
@@ -47,7 +47,8 @@ final class AttemptCheck {
    *     header:mode} if it has no sharing for the mode
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed if the header is invalid
    */
-  AttemptCheck(Ring ring, Ring.KeySet key, SignedRequest request, EvidenceFile file, OptionalInt grantSlot) {
+  AttemptCheck(
+      Ring ring, Ring.KeySet key, SignedRequest request, EvidenceFile file, OptionalInt grantSlot) {
     this.ring = ring;
     this.key = key;
     this.signers = file.signers();

@@ -1,6 +1,5 @@
 package io.countersign.protocol.offline;
 
-import java.util.OptionalInt;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -20,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Verifies an evidence file offline. The checks run in this order and stop at the first failure:
@@ -127,7 +127,9 @@ public final class EvidenceCheck {
     Optional<Use> use = file.use();
     Optional<Mandate> mandate = use.map(one -> one.check(request, ring, then));
     OptionalInt grantSlot =
-        mandate.map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot())).orElse(OptionalInt.empty());
+        mandate
+            .map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot()))
+            .orElse(OptionalInt.empty());
     AttemptCheck attempt = new AttemptCheck(ring, key, request, file, grantSlot);
     Map<String, List<Approver>> approvers = approvers(attempt.devices(), mandate, then);
     List<Findings.Device> devices = new ArrayList<>();

@@ -3,7 +3,6 @@ package io.countersign.protocol.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.OptionalInt;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Batch;
@@ -18,6 +17,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -150,7 +150,8 @@ class MandateTest {
   @Test
   void evidenceShowsTheGrantAndWhoApprovedIt() {
     EvidenceFile file =
-        evidence(MAKE.use(GRANT, "a").sign(), GRANT, OptionalInt.of(2)).under(TestMandates.slot(GRANT, 2));
+        evidence(MAKE.use(GRANT, "a").sign(), GRANT, OptionalInt.of(2))
+            .under(TestMandates.slot(GRANT, 2));
     EvidenceReport report = report(file);
     assertThat(file.v()).isEqualTo(2);
     assertThat(report.cover())

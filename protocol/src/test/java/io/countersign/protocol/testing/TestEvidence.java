@@ -1,6 +1,5 @@
 package io.countersign.protocol.testing;
 
-import java.util.OptionalInt;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.AttemptPlan;
@@ -37,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
@@ -64,7 +64,13 @@ public final class TestEvidence {
     this(ring, request, at, attempt, liar, OptionalInt.empty());
   }
 
-  private TestEvidence(TestRing ring, SignedRequest request, Instant at, int attempt, int liar, OptionalInt grantSlot) {
+  private TestEvidence(
+      TestRing ring,
+      SignedRequest request,
+      Instant at,
+      int attempt,
+      int liar,
+      OptionalInt grantSlot) {
     this.ring = ring;
     this.request = request;
     this.at = at;
@@ -87,7 +93,8 @@ public final class TestEvidence {
   }
 
   /** The same for a request that may have a slot in a grant. */
-  public static EvidenceFile of(TestRing ring, SignedRequest request, Instant at, OptionalInt grantSlot) {
+  public static EvidenceFile of(
+      TestRing ring, SignedRequest request, Instant at, OptionalInt grantSlot) {
     return new TestEvidence(ring, request, at, 1, 0, grantSlot).file();
   }
 

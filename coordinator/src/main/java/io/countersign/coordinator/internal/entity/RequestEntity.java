@@ -242,6 +242,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
                 steps.quorumView(stored),
                 parts.clock().instant())
             .of(id, asked.agent(), asked.type(), asked.evidence());
+    outcome.lateVeto().ifPresent(veto -> shown.forward(stored.resolved(), veto));
     if (outcome.events().isEmpty()) {
       asked.replyTo().tell(outcome.refused().orElseGet(() -> found(stored)));
       return Effect().none();
@@ -260,11 +261,15 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     return take(stored, new RequestInput.Cancelled(), after -> asked.replyTo().tell(found(after)));
   }
 
-  private Effect<RequestEvent, RequestState> onEnd(RequestState stored, RequestCommand.End message) {
+  private Effect<RequestEvent, RequestState> onEnd(
+      RequestState stored, RequestCommand.End message) {
     CoordinatorCommand.EndMandate asked = message.asked();
     if (!stored.isMandate() || !stored.resolved().request().requester().equals(asked.requester())) {
       asked.replyTo().tell(new CoordinatorCommand.NotFound(id));
       return Effect().none();
+    }
+    if (stored.isEndedEarly(parts.clock().instant())) {
+      shown.forward(stored.resolved(), asked.statement());
     }
     RequestInput ended = new RequestInput.MandateEnded(asked.statement());
     return take(stored, ended, after -> asked.replyTo().tell(found(after)));

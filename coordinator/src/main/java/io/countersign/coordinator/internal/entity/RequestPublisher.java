@@ -152,7 +152,8 @@ final class RequestPublisher {
     parts.parent().tell(new RequestNotice.UseAdmitted(use, asked.replyTo()));
   }
 
-  private void forward(ResolvedRequest resolved, String veto) {
+  /** Has the devices told of a veto, or of the end of a batch or grant. */
+  void forward(ResolvedRequest resolved, String veto) {
     parts
         .vetoes()
         .tell(

@@ -1,11 +1,11 @@
 package io.countersign.coordinator.internal.event;
 
-import java.util.OptionalInt;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Optional;
+import java.util.OptionalInt;
 import scala.collection.immutable.HashMap;
 
 /**
@@ -35,7 +35,9 @@ public record MandateState(
 
   /** Returns the slot that the session id covers, if this is a use of a grant. */
   public OptionalInt grantSlot() {
-    return cover.map(one -> Use.grantSlot(one.mandate().request(), one.slot())).orElse(OptionalInt.empty());
+    return cover
+        .map(one -> Use.grantSlot(one.mandate().request(), one.slot()))
+        .orElse(OptionalInt.empty());
   }
 
   /** Returns the number of used slots. */

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -188,6 +189,14 @@ public record RequestState(
   /** Returns true for a batch or grant. */
   public boolean isMandate() {
     return request.filter(resolved -> Mandate.isMandate(resolved.request())).isPresent();
+  }
+
+  /**
+   * Returns true for a batch or grant that has ended but not expired. Devices honour it until they
+   * get a veto or its requester's statement.
+   */
+  public boolean isEndedEarly(Instant now) {
+    return isMandate() && isEnded() && now.getEpochSecond() <= resolved().request().notAfter();
   }
 
   /** Returns true for a request that is made under a batch or grant. */

@@ -1,6 +1,5 @@
 package io.countersign.coordinator.internal.event;
 
-import java.util.OptionalInt;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.AttemptPlan;
@@ -19,6 +18,7 @@ import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +39,8 @@ public final class ResolvedRequest {
   private volatile boolean allowedByRevision;
 
   /** A cached header with the arguments that it was derived from. */
-  private record Known(int attempt, int row, List<Integer> signers, OptionalInt grantSlot, SessionHeader header) {}
+  private record Known(
+      int attempt, int row, List<Integer> signers, OptionalInt grantSlot, SessionHeader header) {}
 
   private ResolvedRequest(
       SignedRequest request, Optional<Octets> content, Ring.KeySet key, SigningMode mode) {
@@ -309,14 +310,16 @@ public final class ResolvedRequest {
     if (last == null
         || last.attempt() != attempt
         || last.row() != row
-        || !last.signers().equals(signers) || !last.grantSlot().equals(grantSlot)) {
+        || !last.signers().equals(signers)
+        || !last.grantSlot().equals(grantSlot)) {
       last = new Known(attempt, row, signers, grantSlot, derived(attempt, row, signers, grantSlot));
       known = last;
     }
     return last.header();
   }
 
-  private SessionHeader derived(int attempt, int row, List<Integer> signers, OptionalInt grantSlot) {
+  private SessionHeader derived(
+      int attempt, int row, List<Integer> signers, OptionalInt grantSlot) {
     return new AttemptPlan(attempt, mode, record.keyId(), record.epoch(), row, signers)
         .header(key, request(), id(), grantSlot);
   }

@@ -57,7 +57,9 @@ final class Attempts {
     int attempt = step.stored().attempts() + 1 + step.progress().skip();
     Quorums.store(step);
     Planner.Choice chosen = choice.get();
-    SessionHeader header = resolved.header(attempt, chosen.row(), chosen.signers(), step.stored().mandate().grantSlot());
+    SessionHeader header =
+        resolved.header(
+            attempt, chosen.row(), chosen.signers(), step.stored().mandate().grantSlot());
     step.emit(
         new RequestEvent.AttemptPlanned(
             attempt,
@@ -172,7 +174,8 @@ final class Attempts {
   /** Returns the running attempt's header. */
   static SessionHeader header(TransitionBuilder step) {
     RequestEvent.AttemptPlanned plan = plan(step.stored());
-    return step.resolved().header(plan.attempt(), plan.row(), plan.signers(), step.stored().mandate().grantSlot());
+    return step.resolved()
+        .header(plan.attempt(), plan.row(), plan.signers(), step.stored().mandate().grantSlot());
   }
 
   static Map<Integer, Pending> all(

@@ -59,8 +59,16 @@ public final class Decisions {
    *
    * @param events the events to store, all or none; empty if nothing changes
    * @param refused the error reply; empty if the decision is valid
+   * @param lateVeto a veto of a batch or grant that has ended here, and that devices still honour
    */
-  public record Outcome(List<RequestEvent> events, Optional<CoordinatorCommand.Reply> refused) {}
+  public record Outcome(
+      List<RequestEvent> events,
+      Optional<CoordinatorCommand.Reply> refused,
+      Optional<String> lateVeto) {
+    public Outcome(List<RequestEvent> events, Optional<CoordinatorCommand.Reply> refused) {
+      this(events, refused, Optional.empty());
+    }
+  }
 
   /**
    * Validates one decision.
@@ -75,6 +83,9 @@ public final class Decisions {
       return new Outcome(List.of(), Optional.of(new CoordinatorCommand.NotFound(id)));
     }
     try {
+      if (!type.equals(Approval.TYPE) && isLateVeto(agent, evidence)) {
+        return new Outcome(List.of(), Optional.empty(), Optional.of(evidence));
+      }
       List<RequestEvent> events =
           type.equals(Approval.TYPE) ? approved(agent, evidence) : dissented(agent, evidence);
       return new Outcome(events, Optional.empty());
@@ -146,6 +157,15 @@ public final class Decisions {
                 .noneMatch(quorumView::hasLapsed),
         "approval:signing",
         "the devices are signing this request: approve again if it stays open");
+  }
+
+  private boolean isLateVeto(String agent, String evidence) {
+    if (!stored.isEndedEarly(wall)) {
+      return false;
+    }
+    SignedDissent signed = SignedDissent.verified(evidence, stored.resolved().signed(), ring, wall);
+    requireOwn("dissent:agent", signed.dissent().agent(), agent);
+    return signed.vetoes(stored.resolved().request(), ring);
   }
 
   private List<RequestEvent> dissented(String agent, String evidence) {

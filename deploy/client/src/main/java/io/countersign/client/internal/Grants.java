@@ -189,6 +189,11 @@ public final class Grants {
                 Map.of("statement", access.pending().endOf(mandate))));
   }
 
+  /** Tells whether a request has the name that this client gives to a grant. */
+  public static boolean isName(String name) {
+    return name.matches("grant of [0-9]+ signatures?");
+  }
+
   /**
    * Returns the grant under which to send a request.
    *

@@ -1,12 +1,12 @@
 package io.countersign.protocol.evidence.internal;
 
-import io.countersign.protocol.evidence.SigningRequest;
-import java.util.OptionalInt;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
+import java.util.OptionalInt;
 
 /**
  * What comes with a request that is made under a {@link Mandate}. Such a request needs no approvals

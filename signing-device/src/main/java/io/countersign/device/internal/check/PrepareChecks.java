@@ -1,7 +1,5 @@
 package io.countersign.device.internal.check;
 
-import io.countersign.protocol.evidence.internal.Use;
-import java.util.OptionalInt;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AdminDocument;
@@ -10,6 +8,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
@@ -23,6 +22,7 @@ import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +45,13 @@ public final class PrepareChecks {
    * @param grantSlot the slot that the header covers
    */
   public record Checked(
-      SignedRequest request, Ring.KeySet key, int index, Plan plan, HeaderHash header, Optional<Mandate> mandate, OptionalInt grantSlot) {}
+      SignedRequest request,
+      Ring.KeySet key,
+      int index,
+      Plan plan,
+      HeaderHash header,
+      Optional<Mandate> mandate,
+      OptionalInt grantSlot) {}
 
   public PrepareChecks(Ring ring, Ring.Party self, ShareInventory holdings, DeviceLimits limits) {
     this.ring = ring;
@@ -77,7 +83,9 @@ public final class PrepareChecks {
     PublicRecord record = family(request.request(), key, prepare.plan());
     Optional<Mandate> mandate = use.map(one -> one.check(request, ring, now));
     OptionalInt grantSlot =
-        mandate.map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot())).orElse(OptionalInt.empty());
+        mandate
+            .map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot()))
+            .orElse(OptionalInt.empty());
     HeaderHash header = header(request, key, index, record, prepare, grantSlot);
     return new Checked(request, key, index, prepare.plan(), header, mandate, grantSlot);
   }
@@ -230,7 +238,12 @@ public final class PrepareChecks {
   }
 
   private HeaderHash header(
-      SignedRequest request, Ring.KeySet key, int index, PublicRecord record, Prepare prepare, OptionalInt grantSlot) {
+      SignedRequest request,
+      Ring.KeySet key,
+      int index,
+      PublicRecord record,
+      Prepare prepare,
+      OptionalInt grantSlot) {
     Plan plan = prepare.plan();
     if (plan.attempt() < 1 || plan.attempt() > limits.largestAttempt()) {
       throw new RefusalException(

@@ -1,6 +1,5 @@
 package io.countersign.device.internal.check;
 
-import java.util.OptionalInt;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.Ring;
@@ -12,6 +11,7 @@ import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol.Plan;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * Derives an attempt's session header from the configuration, the request and the plan. The session
@@ -44,7 +44,8 @@ public final class SessionHeaders {
   }
 
   /** Computes the session header of a request that is not made under a grant. */
-  public SessionHeader header(Ring.KeySet key, SigningRequest request, Octets requestId, Plan plan) {
+  public SessionHeader header(
+      Ring.KeySet key, SigningRequest request, Octets requestId, Plan plan) {
     return header(key, request, requestId, plan, OptionalInt.empty());
   }
 

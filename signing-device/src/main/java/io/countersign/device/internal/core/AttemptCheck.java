@@ -163,7 +163,8 @@ final class AttemptCheck {
                             + mode.label()
                             + ", cannot be used: see the device's log and status"));
     sessions.requireActive(key, attempt.plan().signers());
-    SessionHeader header = sessions.header(key, asked, request, attempt.plan(), attempt.basis().grounds().grantSlot());
+    SessionHeader header =
+        sessions.header(key, asked, request, attempt.plan(), attempt.basis().grounds().grantSlot());
     if (!header.hash().equals(attempt.header())) {
       throw new RefusalException(
           Code.ATTEMPT_USED,

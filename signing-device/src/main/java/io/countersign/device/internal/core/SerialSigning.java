@@ -64,7 +64,8 @@ final class SerialSigning {
     }
     return step.effect(
         new Effect.ExpectProof(
-            sessions.header(voted.key(), request.request(), request.id(), plan, voted.grantSlot())));
+            sessions.header(
+                voted.key(), request.request(), request.id(), plan, voted.grantSlot())));
   }
 
   /**

@@ -1,13 +1,13 @@
 package io.countersign.device.internal.ledger;
 
-import io.countersign.protocol.evidence.internal.Use;
-import java.util.OptionalInt;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * What a device keeps of the signatures behind a vote: enough to judge them again under a later
@@ -42,7 +42,9 @@ public record Grounds(
 
   /** Returns the slot that the vote's header covers. */
   public OptionalInt grantSlot() {
-    return mandate.map(parent -> Use.grantSlot(parent.request(), parent.slot())).orElse(OptionalInt.empty());
+    return mandate
+        .map(parent -> Use.grantSlot(parent.request(), parent.slot()))
+        .orElse(OptionalInt.empty());
   }
 
   /** Summarizes verified approvals. Names are interned, because thousands of votes repeat them. */

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.client.internal.Grants;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -16,7 +17,8 @@ import picocli.CommandLine.Parameters;
     name = "cancel",
     description = {
       "Cancel a pending request.",
-      "Only the requester who submitted it can cancel it.",
+      "Only the requester who submitted it can cancel it. To have the devices refuse a batch or"
+          + " grant too, use 'countersign grant end'.",
       "Example: countersign cancel REQUEST",
       "Exit codes: 0 it will not be signed; 1 local error; 2 coordinator unreachable or"
           + " no such request; 3 it is already signed."
@@ -37,6 +39,11 @@ public final class CancelCommand implements Callable<Integer> {
         Console.json(view);
       } else {
         Console.print(view.id() + " " + view.state() + ": " + view.reason());
+      }
+      if (view.state().equals(RequestView.REFUSED) && Grants.isName(view.name())) {
+        Console.say(
+            "the devices honour this grant until it expires, unless you run: countersign grant end "
+                + view.id());
       }
       boolean signed =
           view.state().equals(RequestView.SIGNED) || view.state().equals(RequestView.COMPLETED);
