@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class UnlockedCard implements ApproverCard {
   private static final String RS256 = "SHA256withRSA";
 
-  /** What holds the private keys. */
+  /** The store of the private keys. */
   interface Holder {
     /** Returns the provider that operates on the keys, or empty for the default. */
     Optional<Provider> provider();

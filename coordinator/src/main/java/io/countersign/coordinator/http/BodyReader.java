@@ -28,7 +28,7 @@ final class BodyReader {
   /** Larger bodies are parsed and checked off the transport's thread. */
   private static final int SHORT_BYTES = 16 * 1024;
 
-  /** What the largest CRL adds to the limit of a submission, in base64. */
+  /** The further bytes that a submission may have for the largest CRL, in base64. */
   private static final long CRL_BYTES = (LargeContent.MAX_BYTES + 2L) / 3 * 4;
 
   private static final Duration CRL_TIME = Duration.ofSeconds(60);

@@ -19,7 +19,7 @@ import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.x509.TBSCertificate;
 
 /**
- * What each key has signed as a certification authority. Entries belong to the public key, not to
+ * The certificates and CRLs that each key has signed. Entries belong to the public key, not to
  * its name. The rules apply only to a key with a stored chain; for any other key, signatures are
  * only recorded.
  *

@@ -34,7 +34,7 @@ public record KeyChain(List<Octets> certificates) {
 
   /**
    * Requires that the first certificate is for the key, and that each is signed by the next.
-   * Whether the last one deserves trust is for relying parties to decide.
+   * Relying parties decide whether they trust the last one.
    *
    * @throws EvidenceException {@code ca:chain}
    */

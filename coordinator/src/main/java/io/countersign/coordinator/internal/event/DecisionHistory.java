@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a request remembers of earlier decisions. Immutable.
+ * The history of earlier decisions on a request. Immutable.
  *
  * @param given the number of approvals ever stored, by agent and device
  * @param lastDissent the latest refusal or withdrawal

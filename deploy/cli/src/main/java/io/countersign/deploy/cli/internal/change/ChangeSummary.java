@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** What an administrator reads before a change is requested. */
+/** The summary that an administrator reads before a change is requested. */
 final class ChangeSummary {
   private ChangeSummary() {}
 
