@@ -21,6 +21,11 @@ public final class Coordinators {
   /** Long enough for a standby to take over. */
   private static final Duration FAILOVER = Duration.ofSeconds(15);
 
+  /** Only a large CRL makes a longer body. It gets more time, to cross a slow link. */
+  private static final int LARGE_BODY = 2 * 1024 * 1024;
+
+  private static final Duration LARGE_UPLOAD = Duration.ofSeconds(60);
+
   private static final long PAUSE_MILLIS = 200;
   private static final List<String> TRY_NEXT = List.of("standby", "timeout", "journal-unwritable");
 
@@ -66,7 +71,7 @@ public final class Coordinators {
 
   /** Sends a GET. The coordinator may hold its answer for up to {@code wait} (0 to 60 s). */
   public byte[] get(String path, Duration wait) throws InterruptedException {
-    return send(path, wait, HttpRequest.Builder::GET);
+    return send(path, wait, Duration.ZERO, HttpRequest.Builder::GET);
   }
 
   /** Sends a POST with a JSON body; {@code wait} is as for {@link #get}. */
@@ -75,6 +80,7 @@ public final class Coordinators {
     return send(
         path,
         wait,
+        json.length > LARGE_BODY ? LARGE_UPLOAD : Duration.ZERO,
         request ->
             request
                 .header("Content-Type", "application/json")
@@ -105,10 +111,10 @@ public final class Coordinators {
     return post("/v1/requests", wait, body);
   }
 
-  private byte[] send(String path, Duration wait, UnaryOperator<HttpRequest.Builder> method)
+  private byte[] send(String path, Duration wait, Duration upload, UnaryOperator<HttpRequest.Builder> method)
       throws InterruptedException {
     String target = wait.toSeconds() == 0 ? path : path + "?wait=" + wait.toSeconds();
     return call(
-        connection -> connection.send(target, CoordinatorConnection.ANSWER.plus(wait), method));
+        connection -> connection.send(target, CoordinatorConnection.ANSWER.plus(wait).plus(upload), method));
   }
 }
