@@ -111,10 +111,12 @@ public final class Coordinators {
     return post("/v1/requests", wait, body);
   }
 
-  private byte[] send(String path, Duration wait, Duration upload, UnaryOperator<HttpRequest.Builder> method)
+  private byte[] send(
+      String path, Duration wait, Duration upload, UnaryOperator<HttpRequest.Builder> method)
       throws InterruptedException {
     String target = wait.toSeconds() == 0 ? path : path + "?wait=" + wait.toSeconds();
     return call(
-        connection -> connection.send(target, CoordinatorConnection.ANSWER.plus(wait).plus(upload), method));
+        connection ->
+            connection.send(target, CoordinatorConnection.ANSWER.plus(wait).plus(upload), method));
   }
 }
