@@ -140,7 +140,7 @@ class JournalFileTest {
     try (JournalFile journal = open()) {
       StoredEvent large = Journals.event("x".repeat(JournalLimits.FRAME_BYTES));
       FramePayload tooLong = new FramePayload.Write("a", 1, List.of(large));
-      assertMisused(Journals.submit(journal, tooLong), "at most 8388608 bytes");
+      assertMisused(Journals.submit(journal, tooLong), "at most 10485760 bytes");
       FramePayload name = Journals.write("n".repeat(70_000), 1, 1);
       assertMisused(Journals.submit(journal, name), "more than 65535 bytes");
     }
