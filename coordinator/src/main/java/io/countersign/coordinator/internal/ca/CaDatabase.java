@@ -19,9 +19,9 @@ import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.x509.TBSCertificate;
 
 /**
- * The certificates and CRLs that each key has signed. Entries belong to the public key, not to
- * its name. The rules apply only to a key with a stored chain; for any other key, signatures are
- * only recorded.
+ * The certificates and CRLs that each key has signed. Entries belong to the public key, not to its
+ * name. The rules apply only to a key with a stored chain; for any other key, signatures are only
+ * recorded.
  *
  * <p>Methods block. Those that reserve or write must run on one thread; lookups may run on any.
  */
