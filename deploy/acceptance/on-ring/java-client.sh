@@ -27,7 +27,9 @@ done
 
 echo '{"sub":"ada"}' >claims
 java -XX:TieredStopAtLevel=1 -cp "$path" SignJwt.java "$conf" claims 2>log || fail "a JWT: $(cat log)"
-printf %s== "$(cut -d. -f3 claims.jwt)" | basenc --base64url -d >claims.sig
+signature=$(cut -d. -f3 claims.jwt)
+while [ $((${#signature} % 4)) -ne 0 ]; do signature+='='; done
+printf %s "$signature" | basenc --base64url -d >claims.sig
 printf %s "$(cut -d. -f1,2 claims.jwt)" | openssl dgst -sha256 -verify main.pem -signature claims.sig >/dev/null || fail "the JWT's signature"
 
 cp -a "$(dirname "$conf")" exposed
