@@ -48,6 +48,9 @@ expect 0 cs node kill bots
 rm -r "${nodes:?}/bots"
 expect 0 cs admin replace-node bots --local
 expect 0 cs node configure bots --card bot.card --pin-file bot.pin
+# A node that is down while the only coordinator gets new keys would need the record as a file.
+bot_is_up() { cs status --format json | tr -d ' \n' | has_line '"name":"bot",[^}]*"state":"up"'; }
+until_true 60 bot_is_up
 expect 0 cs admin replace-node coordinator --local --force
 signs
 for log in "$nodes"/coordinator/log "$nodes"/coordinator/log-*; do expect 0 cs audit verify "$log" --witness "$nodes/amber"; done
@@ -57,7 +60,6 @@ expect 0 cs admin address amber "$(free_address)"
 signs
 expect 0 cs admin address coordinator "$(free_address)" --force
 signs --home ci
-bot_is_up() { cs status --format json | tr -d ' \n' | has_line '"name":"bot",[^}]*"state":"up"'; }
 until_true 60 bot_is_up
 expect 0 cs doctor
 ! grep -l fork-seen "$nodes"/*/log/*.jsonl || fail "a witness took a new log for a fork"
