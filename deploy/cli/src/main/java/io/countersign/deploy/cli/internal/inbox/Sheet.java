@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What an approver reads before deciding: first what this machine has verified, then what the
- * coordinator claims.
+ * The approval sheet: the facts that this machine verified, followed by the coordinator's claims.
  *
  * @param follows by device, the verified approvers whom this person's approval follows
  */

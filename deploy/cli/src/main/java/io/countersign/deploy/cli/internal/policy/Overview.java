@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Who may do what in a ring, as text or JSON. It leaves out revoked members and deleted keys. */
+/** The rights of a ring's members, as text or JSON, without revoked members and deleted keys. */
 record Overview(
     String ring,
     long record,

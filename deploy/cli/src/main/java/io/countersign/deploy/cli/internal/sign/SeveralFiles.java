@@ -46,7 +46,7 @@ final class SeveralFiles {
   private final List<FileJob> jobs;
   private final RequestOptions options;
 
-  /** What became of one file; the fields of its JSON. */
+  /** The result for one file, as printed in JSON. */
   record FileResult(
       String file, int exit, String id, String signature, String evidence, String detail) {}
 
