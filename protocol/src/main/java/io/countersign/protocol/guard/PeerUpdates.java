@@ -9,8 +9,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Tells a device when the configuration has added or replaced heartbeat sources or satellites. Not
- * thread-safe.
+ * Tells a node when the configuration has added or replaced its peers of one role. Not thread-safe.
  */
 final class PeerUpdates {
   private final Ring ring;
@@ -20,7 +19,7 @@ final class PeerUpdates {
   private long sequence = -1;
 
   /**
-   * @param own the device's agreement key; the caller keeps ownership
+   * @param own the node's agreement key; the caller keeps ownership
    */
   PeerUpdates(Ring ring, Role role, AgreementKey own) {
     this.ring = ring;

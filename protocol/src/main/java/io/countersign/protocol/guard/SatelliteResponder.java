@@ -1,13 +1,16 @@
 package io.countersign.protocol.guard;
 
+import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.DerivedKey;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.HeadStatement;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -29,6 +32,7 @@ public final class SatelliteResponder implements AutoCloseable {
   private final UnaryOperator<byte[]> signer;
   private final SecureRandom random;
   private final PairPeers<Peer> peers = new PairPeers<>();
+  private Optional<PeerUpdates> updates = Optional.empty();
 
   private record Peer(Ring.Party party, DerivedKey pair, Set<Octets> asked)
       implements PairPeers.Peer {
@@ -73,6 +77,20 @@ public final class SatelliteResponder implements AutoCloseable {
     peers.add(new Peer(device, pair, new LinkedHashSet<>()));
   }
 
+  /**
+   * Registers the ring's devices, and from now on each that joins it.
+   *
+   * @param own the satellite's agreement key; the caller keeps ownership
+   */
+  public void follow(Ring ring, AgreementKey own) {
+    updates = Optional.of(new PeerUpdates(ring, Role.DEVICE, own));
+    registerNewDevices();
+  }
+
+  private void registerNewDevices() {
+    updates.ifPresent(devices -> devices.deliver(this::add));
+  }
+
   /** Returns true if a datagram claims to be a question rather than an order, which is text. */
   public static boolean isQuestion(byte[] datagram) {
     return datagram.length >= 2 && datagram[1] == SatelliteFormat.QUESTION_KIND;
@@ -91,6 +109,7 @@ public final class SatelliteResponder implements AutoCloseable {
       throw new BeatRefused(
           "satellite:form", datagram.length + " bytes that are not a version 2 question");
     }
+    registerNewDevices();
     Peer peer = peers.ofSerial(SatelliteFormat.serial(datagram));
     String device = peer.party().name();
     Octets nonce = SatelliteFormat.nonce(datagram);

@@ -6,6 +6,7 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.tls.TlsException;
+import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.guard.BeatSealer;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +57,9 @@ public final class HeartbeatSource implements AutoCloseable {
 
   private final Endpoint listen;
   private final NodeConfig.HeartbeatPart part;
+  private final List<NodeConfig.Target> targets;
+  private final String self;
+  private final NodeKeys keys;
   private final BeatSealer sealer;
   private final Ring ring;
   private final ConfigPoller records;
@@ -92,6 +97,9 @@ public final class HeartbeatSource implements AutoCloseable {
             next -> log.commit(List.of(RecordTaker.entry(next.sequence(), next.hash()))));
     this.listen = listen;
     this.part = part;
+    this.targets = new ArrayList<>(part.targets());
+    this.self = self;
+    this.keys = keys;
     this.sealer = sealer;
     this.clock = clock;
     this.addresses = addresses;
@@ -193,6 +201,16 @@ public final class HeartbeatSource implements AutoCloseable {
    * A revoked device gets none, so its guard disarms it, and erases it if so configured.
    */
   public void run() throws IOException {
+    run(List::of);
+  }
+
+  /**
+   * Like {@link #run()}, and also begins to serve devices that join the ring.
+   *
+   * @param configured reads the targets again; called while a device that counts on this source has
+   *     none
+   */
+  public void run(Supplier<List<NodeConfig.Target>> configured) throws IOException {
     LOG.info(
         "heartbeat for {} every {} ms",
         part.targets().stream().map(NodeConfig.Target::device).toList(),
@@ -202,8 +220,9 @@ public final class HeartbeatSource implements AutoCloseable {
       long next = System.nanoTime();
       while (!Thread.currentThread().isInterrupted() && !records.endsThisNode()) {
         records.poll();
+        addTargets(configured);
         counters.reserve(Math.max(sealer.highest(), clock.millis()));
-        part.targets().stream()
+        targets.stream()
             .filter(target -> !records.revokes(target.device()))
             .forEach(target -> send(channel, target));
         next += part.period().toNanos();
@@ -211,6 +230,28 @@ public final class HeartbeatSource implements AutoCloseable {
           next = System.nanoTime();
         }
         awaitWatching(next);
+      }
+    }
+  }
+
+  /** Returns the unrevoked devices whose guards count on a source that has no target for them. */
+  public static List<String> unserved(Ring ring, String source, List<NodeConfig.Target> targets) {
+    return ring.record().guards().stream()
+        .filter(guard -> guard.sources().contains(source) && !ring.revokes(guard.device()))
+        .map(GuardPolicy::device)
+        .filter(device -> targets.stream().noneMatch(target -> target.device().equals(device)))
+        .toList();
+  }
+
+  private void addTargets(Supplier<List<NodeConfig.Target>> configured) {
+    List<String> unserved = unserved(ring, self, targets);
+    List<NodeConfig.Target> known = unserved.isEmpty() ? List.of() : configured.get();
+    for (String device : unserved) {
+      if (targets.addAll(known.stream().filter(one -> one.device().equals(device)).toList())) {
+        Octets agreement = ring.party(device).orElseThrow().agreement();
+        sealer.add(device, PairSecret.of(ring.name(), keys.agreement(), agreement));
+        sealer.startAbove(sealer.highest());
+        LOG.info("heartbeat for {} too", device);
       }
     }
   }

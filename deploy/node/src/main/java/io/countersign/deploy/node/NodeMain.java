@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
 
+  private final Path conf;
   private final NodeConfig config;
   private final Clock clock;
   private final NodeParts parts;
@@ -54,7 +55,8 @@ public final class NodeMain {
   /** The exit code. An actor system that stops without setting it has left its cluster. */
   private volatile NodeExit exit = NodeExit.REJOIN;
 
-  private NodeMain(NodeConfig config, NodeKeys keys, Clock clock, NodeParts parts) {
+  private NodeMain(Path conf, NodeConfig config, NodeKeys keys, Clock clock, NodeParts parts) {
+    this.conf = conf;
     this.own = new OwnEntry(keys.ring(), config.node());
     this.config = config;
     this.clock = clock;
@@ -80,7 +82,7 @@ public final class NodeMain {
         readAhead(config);
       }
       try (NodeKeys keys = NodeKeys.open(config, clock)) {
-        return new NodeMain(Moves.applied(config, keys.ring()), keys, clock, parts)
+        return new NodeMain(conf, Moves.applied(config, keys.ring()), keys, clock, parts)
             .run(keys)
             .code();
       }
@@ -151,7 +153,7 @@ public final class NodeMain {
   /** Runs a heartbeat source, which only sends datagrams and does not join the cluster. */
   private NodeExit runHeartbeatSource(NodeConfig.HeartbeatPart part, NodeKeys keys) {
     try (HeartbeatSource source = HeartbeatSource.open(config, part, keys, clock)) {
-      source.run();
+      source.run(this::configuredTargets);
       return ended(keys);
     } catch (LogException e) {
       throw new NodeStopException(Failures.exitOf(e), String.valueOf(e.getMessage()), e);
@@ -162,6 +164,18 @@ public final class NodeMain {
           e);
     } catch (IllegalArgumentException e) {
       throw new NodeStopException(NodeExit.CONFIG, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Reads a source's targets again. A file that is being edited must not stop the heartbeats. */
+  private List<NodeConfig.Target> configuredTargets() {
+    try {
+      return NodeConfigReader.read(conf).part() instanceof NodeConfig.HeartbeatPart source
+          ? source.targets()
+          : List.of();
+    } catch (ConfigException e) {
+      LOG.debug("{}", e.getMessage());
+      return List.of();
     }
   }
 

@@ -9,7 +9,6 @@ import io.countersign.device.SatelliteSetup;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.guard.PairSecret;
 import io.countersign.protocol.guard.SatelliteAsker;
 import io.countersign.protocol.guard.SatelliteBook;
 import io.countersign.protocol.guard.SatelliteResponder;
@@ -103,9 +102,7 @@ final class SatelliteParts {
     boolean opened = false;
     try {
       replay.records.agree(ring, log);
-      for (Ring.Party device : ring.parties(Role.DEVICE)) {
-        responder.add(device, PairSecret.of(ring.name(), keys.agreement(), device.agreement()));
-      }
+      responder.follow(ring, keys.agreement());
       SatelliteNode node =
           new SatelliteNode(
               config,
