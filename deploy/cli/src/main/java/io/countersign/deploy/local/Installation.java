@@ -1,13 +1,9 @@
 package io.countersign.deploy.local;
 
-import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.guard.BootClock;
-import io.countersign.deploy.guard.MarkFile;
 import io.countersign.deploy.local.internal.ConfigText;
-import io.countersign.deploy.node.LogOwners;
-import io.countersign.device.DeviceLog;
+import io.countersign.deploy.local.internal.PartyFiles;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
@@ -15,7 +11,6 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +53,7 @@ final class Installation {
     String config = config(outcome.pin());
     PrivateFiles.create(
         folder.resolve(seat.kind() == Role.REQUESTER ? "client.conf" : "node.conf"), config);
-    beginLog();
+    PartyFiles.createState(folder, seat.name(), seat.kind(), isGuarded(), identity, clock);
     PrivateFiles.sync(folder);
   }
 
@@ -128,29 +123,5 @@ final class Installation {
   private String guard() {
     return ConfigText.guard(
         isGuarded() ? Optional.of(Endpoint.parse(seat.door())) : Optional.empty());
-  }
-
-  /**
-   * Creates the audit log and any journal. Only installation does this: a node that has lost them
-   * must not start new ones.
-   */
-  private void beginLog() throws IOException {
-    Path log = folder.resolve("log");
-    switch (seat.kind()) {
-      case DEVICE -> {
-        DeviceLog.create(log, seat.name(), identity, clock);
-        if (isGuarded()) {
-          new MarkFile(PrivateFiles.folder(folder.resolve("guard")), seat.name(), identity)
-              .create(BootClock.ofThisMachine(clock).get());
-        }
-      }
-      case REQUESTER -> {}
-      case COORDINATOR -> {
-        NodeLog.create(log, LogOwners.of(seat.name(), identity), clock).close();
-        JournalFile.open(PrivateFiles.folder(folder.resolve("journal")), clock).close();
-      }
-      case AGENTS, MESSAGE_SERVER, HEARTBEAT, SATELLITE ->
-          NodeLog.create(log, LogOwners.of(seat.name(), identity), clock).close();
-    }
   }
 }

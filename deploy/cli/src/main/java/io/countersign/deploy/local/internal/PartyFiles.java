@@ -1,15 +1,25 @@
 package io.countersign.deploy.local.internal;
 
+import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.guard.BootClock;
+import io.countersign.deploy.guard.MarkFile;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.node.LogOwners;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.SelfSigned;
+import io.countersign.device.DeviceLog;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -52,8 +62,7 @@ public final class PartyFiles {
    * Returns the text of a party's {@code node.conf} or {@code client.conf}, with empty lists of
    * cards, heartbeat targets and operators.
    *
-   * @param apis API addresses by coordinator
-   * @throws IllegalArgumentException for a device, which only a ceremony creates
+   * @param apis API addresses by coordinator; for a guarded device, its own heartbeat address
    */
   public static String config(Ring ring, Ring.Party party, Map<String, Endpoint> apis) {
     String name = party.name();
@@ -69,8 +78,52 @@ public final class PartyFiles {
       case SATELLITE -> ConfigText.satellite(ring.name(), name, pin, listen.get(), List.of());
       case HEARTBEAT ->
           ConfigText.heartbeat(ring.name(), name, pin, listen.get(), period(ring), List.of());
-      case DEVICE -> throw new IllegalArgumentException("only a ceremony creates a device");
+      case DEVICE ->
+          ConfigText.device(
+              ring.name(),
+              name,
+              pin,
+              listen.get(),
+              ring.messageServerOf(name).isPresent(),
+              ConfigText.guard(Optional.ofNullable(apis.get(name))));
     };
+  }
+
+  /** Creates the empty share directory of a device, and its passphrase unless there is one. */
+  public static void createVault(Path folder) throws IOException {
+    PrivateFiles.folder(folder.resolve("shares"));
+    Path file = folder.resolve("keys").resolve("shares.passphrase");
+    if (Files.notExists(file) || Files.size(file) == 0) {
+      Files.deleteIfExists(file);
+      char[] passphrase = PartyKeys.passphrase(new SecureRandom());
+      try {
+        PartyKeys.secret(file, passphrase);
+      } finally {
+        Arrays.fill(passphrase, '\0');
+      }
+    }
+  }
+
+  /**
+   * Creates a node's audit log, and any journal or guard state. Only installation does this: a node
+   * that has lost them must not start new ones.
+   */
+  public static void createState(
+      Path folder, String name, Role role, boolean guarded, IdentitySigner identity, Clock clock)
+      throws IOException {
+    Path log = folder.resolve("log");
+    if (role == Role.DEVICE) {
+      DeviceLog.create(log, name, identity, clock);
+      if (guarded) {
+        new MarkFile(PrivateFiles.folder(folder.resolve("guard")), name, identity)
+            .create(BootClock.ofThisMachine(clock).get());
+      }
+    } else if (role != Role.REQUESTER) {
+      NodeLog.create(log, LogOwners.of(name, identity), clock).close();
+    }
+    if (role == Role.COORDINATOR) {
+      JournalFile.open(PrivateFiles.folder(folder.resolve("journal")), clock).close();
+    }
   }
 
   /** Returns a period at which the strictest device gets five heartbeats within its limit. */

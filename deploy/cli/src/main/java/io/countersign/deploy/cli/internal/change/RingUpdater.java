@@ -52,6 +52,7 @@ public final class RingUpdater implements AutoCloseable {
   private List<String> behind = List.of();
   private int earliestVersion = RingRecord.VERSION;
   private boolean confirmed;
+  private ExitCode outcome = ExitCode.DONE;
 
   /** A change to the current configuration. It must be empty if the ring already has it. */
   @FunctionalInterface
@@ -119,6 +120,21 @@ public final class RingUpdater implements AutoCloseable {
   /** Sets a step that runs once the nodes have the record. It may ask for further signatures. */
   public void whenActive(Step step) {
     whenActive = step;
+  }
+
+  /** Returns how long the command waits for each of its stages. */
+  public Duration timeout() {
+    return asked.timeout();
+  }
+
+  /** Fetches later records, and copies them to the local nodes that read records from files. */
+  public void fetch() throws IOException, InterruptedException {
+    delivery.fetch();
+  }
+
+  /** Sets the exit code for a step that ends without reaching its goal. */
+  public void endWith(ExitCode exit) {
+    outcome = exit;
   }
 
   /** Adds a field to the JSON result. */
@@ -201,7 +217,7 @@ public final class RingUpdater implements AutoCloseable {
   public int run(Step step) throws IOException, InterruptedException {
     try {
       step.run();
-      return result(ExitCode.DONE);
+      return result(outcome);
     } catch (Signatures.Unsigned e) {
       return result(e);
     }
@@ -251,7 +267,7 @@ public final class RingUpdater implements AutoCloseable {
     Optional<Configuration> begun = drafts.begun(ring(), wanted);
     Configuration content = begun.orElse(wanted);
     int version = RecordDraft.of(ring(), content, earliestVersion, Wire.MAX_CONTENT).version();
-    requireReaders(ring().record(), version, whyNotVersion1(content, version));
+    requireReaders(withPresentParties(content.record()), version, whyNotVersion1(content, version));
     List<String> lines = new ArrayList<>(ChangeSummary.lines(ring().configuration(), content));
     lines.addAll(warnings);
     if (!warnings.isEmpty() || (begun.isEmpty() && version >= AccessPolicy.RECORD_VERSION)) {
@@ -267,6 +283,23 @@ public final class RingUpdater implements AutoCloseable {
           new Configuration(RecordDraft.following(ring(), content.record()), content.policy());
       drafts.keep(ring(), content);
     }
+  }
+
+  /**
+   * Returns a draft without the parties that it adds. Those, and the ones that it revokes, cannot
+   * be asked which format they read.
+   */
+  private RingRecord withPresentParties(RingRecord draft) {
+    return new RingRecord(
+        draft.v(),
+        draft.ring(),
+        draft.sequence(),
+        draft.previous(),
+        draft.issued(),
+        draft.parties().subList(0, ring().parties().size()),
+        draft.agents(),
+        draft.keys(),
+        draft.guards());
   }
 
   /** Returns the signatures of the keys whose owners must consent to the change. */

@@ -118,10 +118,7 @@ public final class ConfigureCommand implements Callable<Integer> {
     NodeSettings.copySecret(cardFile, file.folder().resolve(stem + ".card"));
     NodeSettings.copySecret(pinFile, file.folder().resolve(stem + ".pin"));
     Map<String, String> cards = file.objects("cards", "agent");
-    cards.put(
-        agent,
-        "{ agent = \"%s\", card = \"%s.card\", pin-file = \"%s.pin\", policy = auto }"
-            .formatted(agent, stem, stem));
+    cards.put(agent, MachineCards.entry(agent, stem));
     file.set("cards", List.copyOf(cards.values()));
   }
 

@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -12,18 +11,17 @@ import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.guard.HeartbeatSource;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.PartyFiles;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.deploy.membership.internal.Moves;
-import io.countersign.deploy.node.LogOwners;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -157,28 +155,31 @@ final class Installer {
       settings.completeTargets(ring, party.name(), welcome.guards());
     }
     Path making = newcomer.path();
-    for (String leftover : List.of("records", "log", "journal")) {
+    for (String leftover : List.of("records", "log", "journal", "guard")) {
       PrivateFiles.deleteTree(making.resolve(leftover));
     }
     PrivateFiles.replace(making.resolve("ring.jws"), welcome.records().get(0));
     welcome.copyTo(making.resolve("ring.jws"));
     Path conf = making.resolve(configName(role));
+    String ownApi = newcomer.request().api();
     Map<String, Endpoint> apis =
-        role == Role.COORDINATOR
-            ? Map.of(party.name(), Endpoint.parse(newcomer.request().api()))
-            : apis(ring, welcome.apis());
+        ownApi.isEmpty()
+            ? apis(ring, welcome.apis())
+            : Map.of(party.name(), Endpoint.parse(ownApi));
     PrivateFiles.replace(conf, PartyFiles.config(ring, party, apis));
     if (role == Role.REQUESTER) {
       NodeKeys.open(NodeConfigReader.readClient(conf).sources(), clock).close();
     } else {
       ConfigFile config = new ConfigFile(conf);
       settings.applyTo(config, role);
+      new MachineCards(newcomer.keys()).applyTo(config, ring.agentsAt(party.name()));
       config.save();
-      try (IdentitySigner identity = PartyFiles.identity(newcomer.keys())) {
-        NodeLog.create(making.resolve("log"), LogOwners.of(party.name(), identity), clock).close();
+      if (role == Role.DEVICE) {
+        PartyFiles.createVault(making);
       }
-      if (role == Role.COORDINATOR) {
-        JournalFile.open(PrivateFiles.folder(making.resolve("journal")), clock).close();
+      try (IdentitySigner identity = PartyFiles.identity(newcomer.keys())) {
+        PartyFiles.createState(
+            making, party.name(), role, ring.guard(party.name()).isPresent(), identity, clock);
       }
       NodeKeys.open(NodeConfigReader.read(conf), clock).close();
     }
@@ -196,8 +197,8 @@ final class Installer {
   }
 
   /**
-   * Gives the parties in this home the records that they lack, and requesters the coordinators'
-   * addresses.
+   * Gives the parties in this home the records that they lack, requesters the coordinators'
+   * addresses, and heartbeat sources those of new devices.
    *
    * @param apis API addresses by coordinator, which override those that a requester has
    * @return the names of the parties whose files changed
@@ -207,6 +208,9 @@ final class Installer {
     for (NodeConfig node : nodes(folder)) {
       if (welcome.copyTo(node.recordFile())) {
         updated.add(node.node());
+      }
+      if (node.part() instanceof NodeConfig.HeartbeatPart source) {
+        addTargets(node.node(), source);
       }
     }
     if (Files.isDirectory(folder.path())) {
@@ -218,6 +222,17 @@ final class Installer {
       }
     }
     return updated;
+  }
+
+  /** Gives a source the known addresses of the devices that count on it and that it lacks. */
+  private void addTargets(String source, NodeConfig.HeartbeatPart part) throws IOException {
+    Map<String, String> missing = new LinkedHashMap<>(welcome.guards());
+    missing.keySet().retainAll(HeartbeatSource.unserved(ring, source, part.targets()));
+    if (!missing.isEmpty()) {
+      ConfigFile config = new ConfigFile(folder.node(source).config());
+      NodeSettings.putTargets(config, missing);
+      config.save();
+    }
   }
 
   private Optional<String> updateClient(Path conf, Map<String, String> overrides)

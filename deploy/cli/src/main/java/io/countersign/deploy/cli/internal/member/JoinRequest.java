@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  *
  * @param v version, 1
  * @param party the entry that the record is to list
- * @param api a coordinator's API address, otherwise empty
+ * @param api a coordinator's API address, or where a guarded device listens for heartbeats;
+ *     otherwise empty
  */
 record JoinRequest(int v, RingRecord.PartyEntry party, String api) {
   static final int VERSION = 1;
@@ -104,21 +105,16 @@ record JoinRequest(int v, RingRecord.PartyEntry party, String api) {
   }
 
   /**
-   * Checks that a party can join in this role, and has exactly the addresses that the role needs.
+   * Checks that a party has exactly the addresses that its role needs.
    *
    * @throws IllegalArgumentException otherwise
    */
   static void requireAddresses(Role role, String address, String api) {
-    if (role == Role.DEVICE) {
-      throw new IllegalArgumentException(
-          "a new device, or new keys for one, needs its shares dealt again, which this version"
-              + " cannot do: create a new ring");
-    }
     if (address.isEmpty() != (role == Role.REQUESTER)) {
       throw new IllegalArgumentException(
           "every node needs --address HOST:PORT, and a requester has none");
     }
-    if (api.isEmpty() == (role == Role.COORDINATOR)) {
+    if (role != Role.DEVICE && api.isEmpty() == (role == Role.COORDINATOR)) {
       throw new IllegalArgumentException(
           "a coordinator needs --api HOST:PORT, and no other role has one");
     }

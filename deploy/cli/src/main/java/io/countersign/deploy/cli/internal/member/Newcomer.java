@@ -65,7 +65,7 @@ record Newcomer(Path path) {
       Destruction.ofTree(path);
       PartyFiles.createKeys(
           name,
-          api.isEmpty() ? List.of() : List.of(Endpoint.parse(api).host()),
+          role == Role.COORDINATOR ? List.of(Endpoint.parse(api).host()) : List.of(),
           PrivateFiles.folder(keys()),
           now,
           VALIDITY);

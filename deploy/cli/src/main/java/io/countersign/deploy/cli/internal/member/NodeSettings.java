@@ -153,14 +153,7 @@ final class NodeSettings {
               .collect(Collectors.joining(", ", "[", "]")));
       config.set("satellite.operators-needed", Integer.toString(needed));
     } else if (role == Role.HEARTBEAT) {
-      Map<String, String> all = config.objects("heartbeat.targets", "device");
-      targets.forEach(
-          (device, address) ->
-              all.put(
-                  device,
-                  "{ device = \"%s\", %s }"
-                      .formatted(device, ConfigFile.fields(Endpoint.parse(address)))));
-      config.set("heartbeat.targets", List.copyOf(all.values()));
+      putTargets(config, targets);
     } else {
       copySecret(
           Objects.requireNonNull(password),
@@ -170,6 +163,18 @@ final class NodeSettings {
           "{ url = %s, user = %s, password-file = keys/database.password }"
               .formatted(ConfigUtil.quoteString(url), ConfigUtil.quoteString(user)));
     }
+  }
+
+  /** Adds or replaces a heartbeat source's targets, given as addresses by device. */
+  static void putTargets(ConfigFile config, Map<String, String> targets) {
+    Map<String, String> all = config.objects("heartbeat.targets", "device");
+    targets.forEach(
+        (device, address) ->
+            all.put(
+                device,
+                "{ device = \"%s\", %s }"
+                    .formatted(device, ConfigFile.fields(Endpoint.parse(address)))));
+    config.set("heartbeat.targets", List.copyOf(all.values()));
   }
 
   /** Copies a secret file, replacing the target atomically. */

@@ -62,6 +62,10 @@ final class PartyChanges {
       require(
           request.role() != Role.REQUESTER,
           request.name() + " is a requester: use 'countersign admin add-requester'");
+      require(
+          request.role() != Role.DEVICE && request.role() != Role.MESSAGE_SERVER,
+          request.name()
+              + " is a device or its message server: use 'countersign admin add-device'");
       add(ring, change, request);
     }
     for (String device : devices) {
@@ -151,13 +155,23 @@ final class PartyChanges {
   }
 
   static RingChange replace(Ring ring, JoinRequest request) {
-    RingRecord.PartyEntry old = existing(ring, request.name());
+    RingRecord.PartyEntry old = replaceable(ring, request.name());
     require(
         old.role().equals(request.party().role()),
         "%s has the role %s, and the join request is for %s: a role never changes"
             .formatted(old.name(), old.role(), request.party().role()));
     RingChange change = RingChange.of(ring);
     return isListed(ring, request) ? change : change.put(request.party());
+  }
+
+  /** Returns the entry of a party that may get new keys. */
+  static RingRecord.PartyEntry replaceable(Ring ring, String name) {
+    RingRecord.PartyEntry entry = existing(ring, name);
+    require(
+        !entry.role().equals(Role.DEVICE.label()),
+        "a device never gets new keys: use 'countersign admin replace-device %s --with NEW'"
+            .formatted(name));
+    return entry;
   }
 
   /** Returns the entry of an unrevoked party. */

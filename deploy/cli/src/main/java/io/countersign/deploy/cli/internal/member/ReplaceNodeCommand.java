@@ -75,7 +75,7 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
 
   /** Returns a request with new keys for the party's present role and addresses. */
   private JoinRequest localRequest(RingUpdater updater) throws IOException {
-    RingRecord.PartyEntry old = PartyChanges.existing(updater.ring(), file);
+    RingRecord.PartyEntry old = PartyChanges.replaceable(updater.ring(), file);
     Role role = Role.ofLabel(old.role());
     if (role == Role.REQUESTER) {
       throw new CommandFailure(

@@ -150,8 +150,11 @@ class MembershipTest {
         .hasMessageContaining("a role never changes");
     assertThatThrownBy(() -> PartyChanges.move(ring, TestRing.REQUESTER, new Endpoint("a", 1)))
         .hasMessageContaining("has no address");
-    assertThatThrownBy(() -> newcomer("opal", Role.DEVICE, "a.example:7000", ""))
-        .hasMessageContaining("shares dealt again");
+    JoinRequest device = newcomer("opal", Role.DEVICE, "a.example:7000", "");
+    assertThatThrownBy(() -> PartyChanges.addNodes(ring, List.of(device), List.of()))
+        .hasMessageContaining("add-device");
+    assertThatThrownBy(() -> PartyChanges.replaceable(ring, ring.swa().device(1).name()))
+        .hasMessageContaining("replace-device");
     assertThatThrownBy(() -> JoinRequest.endpoint("a\"b:1")).hasMessageContaining("HOST:PORT");
   }
 
