@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * The part of a ring's configuration that says who may do what: which approvers are people, the
@@ -14,6 +15,7 @@ import java.util.function.Function;
  *
  * @param manufacturers if any lists card models, every new card must be of an approved model
  * @param classes the classes of approvers that a device's own quorum may manage
+ * @param custody where shares are kept, and where they are to go
  */
 public record AccessPolicy(
     List<Person> people,
@@ -22,7 +24,8 @@ public record AccessPolicy(
     List<Key> keys,
     List<Manufacturer> manufacturers,
     List<LocalClass> classes,
-    List<Limits> limits) {
+    List<Limits> limits,
+    Custody custody) {
 
   /** The first version of configuration records that carries a policy and changes membership. */
   public static final int RECORD_VERSION = 3;
@@ -39,6 +42,18 @@ public record AccessPolicy(
     manufacturers = List.copyOf(manufacturers);
     classes = List.copyOf(classes);
     limits = List.copyOf(limits);
+  }
+
+  /** Creates a policy with the default custody. */
+  public AccessPolicy(
+      List<Person> people,
+      List<Machine> machines,
+      List<Requester> requesters,
+      List<Key> keys,
+      List<Manufacturer> manufacturers,
+      List<LocalClass> classes,
+      List<Limits> limits) {
+    this(people, machines, requesters, keys, manufacturers, classes, limits, Custody.NONE);
   }
 
   /** Creates a policy in which no key has limits. */
@@ -109,6 +124,11 @@ public record AccessPolicy(
       boolean ownerConsent) {
     public Key {
       quorums = Map.copyOf(quorums);
+    }
+
+    /** Returns a copy that overrides no quorum of the key's metadata. */
+    public Key withoutQuorums() {
+      return new Key(name, Map.of(), selfApproval, veto, chained, ownerConsent);
     }
   }
 
@@ -220,7 +240,8 @@ public record AccessPolicy(
         keys,
         manufacturers,
         classes,
-        limits);
+        limits,
+        custody);
   }
 
   /** See {@link #with(Person)}. */
@@ -232,7 +253,8 @@ public record AccessPolicy(
         keys,
         manufacturers,
         classes,
-        limits);
+        limits,
+        custody);
   }
 
   /** See {@link #with(Person)}. */
@@ -244,33 +266,54 @@ public record AccessPolicy(
         keys,
         manufacturers,
         classes,
-        limits);
+        limits,
+        custody);
   }
 
   /** See {@link #with(Person)}. */
   public AccessPolicy with(Key entry) {
     return new AccessPolicy(
-        people, machines, requesters, put(keys, entry, Key::name), manufacturers, classes, limits);
+        people,
+        machines,
+        requesters,
+        put(keys, entry, Key::name),
+        manufacturers,
+        classes,
+        limits,
+        custody);
   }
 
   /** See {@link #with(Person)}. Empty limits remove the key's entry. */
   public AccessPolicy with(Limits entry) {
     List<Limits> entries = put(limits, entry, Limits::name);
     entries.removeIf(Limits::isEmpty);
-    return new AccessPolicy(people, machines, requesters, keys, manufacturers, classes, entries);
+    return new AccessPolicy(
+        people, machines, requesters, keys, manufacturers, classes, entries, custody);
   }
 
   /** Returns a copy with other manufacturers. */
   public AccessPolicy withManufacturers(List<Manufacturer> entries) {
-    return new AccessPolicy(people, machines, requesters, keys, entries, classes, limits);
+    return new AccessPolicy(people, machines, requesters, keys, entries, classes, limits, custody);
   }
 
   /** Returns a copy with other classes. */
   public AccessPolicy withClasses(List<LocalClass> entries) {
-    return new AccessPolicy(people, machines, requesters, keys, manufacturers, entries, limits);
+    return new AccessPolicy(
+        people, machines, requesters, keys, manufacturers, entries, limits, custody);
   }
 
-  private static <T> List<T> put(List<T> list, T entry, Function<T, String> name) {
+  /** Returns a copy with another custody. */
+  public AccessPolicy with(Custody other) {
+    return new AccessPolicy(
+        people, machines, requesters, keys, manufacturers, classes, limits, other);
+  }
+
+  /** Returns a copy with a changed custody. */
+  public AccessPolicy custody(UnaryOperator<Custody> change) {
+    return with(change.apply(custody));
+  }
+
+  static <T> List<T> put(List<T> list, T entry, Function<T, String> name) {
     List<T> result = new ArrayList<>(list);
     int at = list.stream().map(name).toList().indexOf(name.apply(entry));
     if (at < 0) {

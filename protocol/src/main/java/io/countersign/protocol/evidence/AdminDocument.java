@@ -65,7 +65,7 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
     }
     RingView now = ring.view();
     RingView next = now.nextUnsigned(jws);
-    List<Ring.KeySet> further = Ring.requireProposal(now, next);
+    List<Ring.KeySet> further = RingSuccession.checkProposed(now, next);
     GuardRules.requireEraseMajority(next.record.guards());
     return new AdminDocument(next.record.sequence(), now.hash, further);
   }

@@ -21,7 +21,37 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
       Edits<AccessPolicy.Key> keys,
       Edits<AccessPolicy.Manufacturer> manufacturers,
       Edits<AccessPolicy.LocalClass> classes,
-      Edits<AccessPolicy.Limits> limits) {}
+      Edits<AccessPolicy.Limits> limits,
+      CustodyDelta custody) {}
+
+  /** The changes of each list of a {@link Custody}. */
+  record CustodyDelta(
+      Edits<Custody.Reshare> reshares,
+      Edits<String> leaving,
+      Edits<Custody.Storage> keys,
+      Edits<Custody.Copy> copies,
+      Edits<Custody.Restore> restores,
+      Edits<Custody.Origin> origins) {
+    static CustodyDelta between(Custody was, Custody is) {
+      return new CustodyDelta(
+          Edits.between(was.reshares(), is.reshares()),
+          Edits.between(was.leaving(), is.leaving()),
+          Edits.between(was.keys(), is.keys()),
+          Edits.between(was.copies(), is.copies()),
+          Edits.between(was.restores(), is.restores()),
+          Edits.between(was.origins(), is.origins()));
+    }
+
+    Custody applyTo(Custody was) {
+      return new Custody(
+          reshares.applyTo(was.reshares()),
+          leaving.applyTo(was.leaving()),
+          keys.applyTo(was.keys()),
+          copies.applyTo(was.copies()),
+          restores.applyTo(was.restores()),
+          origins.applyTo(was.origins()));
+    }
+  }
 
   static ConfigurationDelta between(Configuration before, Configuration after) {
     AccessPolicy was = before.policy();
@@ -35,7 +65,8 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
             Edits.between(was.keys(), is.keys()),
             Edits.between(was.manufacturers(), is.manufacturers()),
             Edits.between(was.classes(), is.classes()),
-            Edits.between(was.limits(), is.limits())),
+            Edits.between(was.limits(), is.limits()),
+            CustodyDelta.between(was.custody(), is.custody())),
         Map.of());
   }
 
@@ -62,6 +93,7 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
             policy.keys().applyTo(was.keys()),
             policy.manufacturers().applyTo(was.manufacturers()),
             policy.classes().applyTo(was.classes()),
-            policy.limits().applyTo(was.limits())));
+            policy.limits().applyTo(was.limits()),
+            policy.custody().applyTo(was.custody())));
   }
 }

@@ -39,14 +39,20 @@ final class GuardRules {
   }
 
   /**
-   * Returns true if both lists guard the same devices. A guard is created with its device; later
-   * records may change it but never add or remove one.
+   * Returns true if the earlier record's devices keep their guards and get none. A guard is created
+   * with its device; later records may change it but never add or remove one.
    */
-  static boolean haveSameDevices(List<GuardPolicy> before, List<GuardPolicy> next) {
-    return next.stream()
+  static boolean keepsDevices(RingRecord last, RingRecord next) {
+    List<String> added =
+        next.parties().stream()
+            .skip(last.parties().size())
+            .map(RingRecord.PartyEntry::name)
+            .toList();
+    return next.guards().stream()
         .map(GuardPolicy::device)
+        .filter(device -> !added.contains(device))
         .toList()
-        .equals(before.stream().map(GuardPolicy::device).toList());
+        .equals(last.guards().stream().map(GuardPolicy::device).toList());
   }
 
   /**

@@ -138,7 +138,10 @@ public record KeyRecord(
         .toOctets();
   }
 
-  /** Requires at most one sharing family per mode, and one for each allowed mode. */
+  /**
+   * Requires at most one sharing family per mode. Without {@code mult}, mode serial uses the other
+   * one.
+   */
   private static void checkModes(Set<String> families, Map<String, List<String>> algorithms) {
     try {
       Map<SigningMode, Family> sharings = new EnumMap<>(SigningMode.class);
@@ -149,7 +152,10 @@ public record KeyRecord(
       }
       algorithms.forEach(
           (mode, labels) -> {
-            check(sharings.containsKey(SigningMode.fromLabel(mode)), "no family for mode " + mode);
+            SigningMode wanted = SigningMode.fromLabel(mode);
+            check(
+                sharings.containsKey(wanted) || wanted == SigningMode.SERIAL,
+                "no family for mode " + mode);
             labels.forEach(SignatureAlgorithm::fromLabel);
           });
     } catch (IllegalArgumentException e) {

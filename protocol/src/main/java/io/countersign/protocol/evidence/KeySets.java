@@ -4,11 +4,14 @@ import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring.Agent;
 import io.countersign.protocol.evidence.Ring.KeySet;
 import io.countersign.protocol.evidence.Ring.Party;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.math.BigInteger;
 import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -66,24 +69,24 @@ final class KeySets {
   /**
    * Validates the keys of a later record, skipping unchanged ones. An added key needs the signature
    * of the party that requested it and a receipt from each of its devices. A {@link KeyRevision}
-   * needs the key's own signature.
+   * needs the key's own signature, and a later epoch a pending order and its acknowledgements.
    *
    * @param before the preceding record; {@link RingSuccession} defines what may change
    * @throws EvidenceException as {@link #first}, and {@code key-record:held}
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed as {@link #first}
    */
   static Map<String, KeySet> next(
-      RingView before,
-      List<RingRecord.KeyEntry> entries,
-      Map<String, Party> parties,
-      Collection<Agent> agents) {
+      RingView before, RingRecord next, Map<String, Party> parties, Collection<Agent> agents) {
     KeySets sets = new KeySets(parties, agents);
+    List<RingRecord.KeyEntry> entries = next.keys();
     List<KeySet> known = List.copyOf(before.keys.values());
     for (int i = 0; i < entries.size(); i++) {
       RingRecord.KeyEntry entry = entries.get(i);
       boolean stays = i < known.size() && entry.isSame(before.record.keys().get(i));
       if (stays) {
         sets.put(known.get(i).as(entry.deleted()));
+      } else if (i < known.size() && KeyEpochs.isLater(before.record.keys().get(i), entry)) {
+        sets.addReshared(new Ring(before), known.get(i).name(), next, entry);
       } else if (i < known.size() && !known.get(i).name().equals(RingRecord.SWA)) {
         sets.put(KeyRevision.apply(known.get(i), entry.record()));
       } else {
@@ -96,6 +99,55 @@ final class KeySets {
       }
     }
     return sets.checked();
+  }
+
+  private void addReshared(Ring before, String name, RingRecord next, RingRecord.KeyEntry entry) {
+    ReshareOrder order =
+        AutomaticRecord.requireOrder(
+            before, name, Instant.ofEpochSecond(AutomaticRecord.issued(next)));
+    Jws jws = parse(entry);
+    requireSignedByParty(jws);
+    PublicRecord shared = entry.families().get(0).toRecord();
+    KeyRecord key = order.keyRecord(shared);
+    check(
+        !entry.deleted()
+            && jws.payload().equals(Octets.of(Json.write(key)))
+            && entry.families().equals(List.of(PublicRecordEntry.of(shared))),
+        "the new entry of key " + name + " is not the one that was ordered");
+    // Check the acknowledgements first, because validating the public record is slow.
+    requireAcknowledged(before, order, key, entry);
+    put(new KeySet(key, jws.payloadSha256(), families(key, entry.families()), false));
+  }
+
+  private static void requireAcknowledged(
+      Ring before, ReshareOrder order, KeyRecord key, RingRecord.KeyEntry entry) {
+    check(
+        entry.holders().size() == key.devices().size(),
+        "key " + key.name() + " needs one acknowledgement for each device, or an empty one");
+    List<String> holding = new ArrayList<>();
+    for (KeyRecord.Device device : key.devices()) {
+      Octets signature = Octets.of(octets(entry, device.index() - 1));
+      if (signature.length() > 0) {
+        held(
+            order.isAcknowledged(before, key, device.name(), signature),
+            device.name() + " has not acknowledged these shares of key " + key.name());
+        holding.add(device.name());
+      }
+    }
+    held(
+        holding.size() >= order.needed(),
+        "%d devices acknowledged the new shares of key %s, and %d must"
+            .formatted(holding.size(), key.name(), order.needed()));
+    held(
+        order.reason() != ReshareOrder.Reason.CATCH_UP
+            || KeyEpochs.absent(before, key.name()).stream().anyMatch(holding::contains),
+        "no device that missed the last epoch of key " + key.name() + " acknowledged this one");
+  }
+
+  private static void held(boolean holds, String detail) {
+    if (!holds) {
+      throw new EvidenceException("key-record:held", detail);
+    }
   }
 
   private Map<String, KeySet> checked() {
@@ -156,10 +208,9 @@ final class KeySets {
     for (int i = 0; i < devices.size(); i++) {
       String name = devices.get(i).name();
       Party party = parties.get(name);
-      if (party == null || !party.verify(key.receipt(ring, name).toByteArray(), octets(entry, i))) {
-        throw new EvidenceException(
-            "key-record:held", name + " has not said that it holds shares of key " + key.name());
-      }
+      held(
+          party != null && party.verify(key.receipt(ring, name).toByteArray(), octets(entry, i)),
+          name + " has not said that it holds shares of key " + key.name());
     }
   }
 

@@ -11,8 +11,6 @@ import java.util.Set;
  * their position, name and role, revocation is permanent, and no name or key is used twice.
  */
 final class MembershipRules {
-  private static final String RESHARING = "that needs resharing, which this version cannot do";
-
   private MembershipRules() {}
 
   /** Checks the members of record 0, all of whom are new. */
@@ -34,7 +32,7 @@ final class MembershipRules {
       if (i < last.parties().size()) {
         checkParty(last.parties().get(i), next.parties().get(i));
       } else {
-        checkNewParty(next.parties().get(i));
+        checkNewParty(next.parties().get(i), last);
       }
     }
     for (int i = 0; i < last.agents().size(); i++) {
@@ -51,20 +49,23 @@ final class MembershipRules {
         next.identity().equals(last.identity()) && next.agreement().equals(last.agreement());
     require(
         sameKeys || !last.role().equals(Role.DEVICE.label()),
-        "it gives the device " + name + " another identity or agreement key; " + RESHARING);
+        "it gives the device "
+            + name
+            + " another identity or agreement key; a replacement needs a new name: use 'countersign admin replace-device'");
     require(
         !next.revoked() || (sameKeys && next.address().equals(last.address())),
         name + " is revoked and gets no other key or address");
     RingSuccession.checkRevocationAndCertificates(last, next);
   }
 
-  private static void checkNewParty(RingRecord.PartyEntry party) {
+  private static void checkNewParty(RingRecord.PartyEntry party, RingRecord last) {
     String name = Name.require("party", party.name());
     Role role = Role.ofLabel(party.role());
-    require(role != Role.DEVICE, "it adds the device " + name + "; " + RESHARING);
     require(
-        role != Role.MESSAGE_SERVER,
-        "it adds the message server " + name + ", which only a ceremony can do");
+        role != Role.MESSAGE_SERVER
+            || last.parties().stream()
+                .noneMatch(old -> name.equals(old.name() + Ring.MESSAGE_SERVER_SUFFIX)),
+        "it adds the message server " + name + ", which can only join together with its device");
     require(
         !party.revoked() && party.formerTls().isEmpty(),
         "the new party " + name + " is revoked or has a former certificate");

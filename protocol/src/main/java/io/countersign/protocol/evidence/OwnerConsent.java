@@ -69,6 +69,9 @@ public final class OwnerConsent {
   }
 
   private static List<OwnerConsent> needed(RingView before, Configuration next) {
+    if (KeyEpochs.anyLater(before.record, next.record())) {
+      return List.of(); // A commit does only what its order says, and that had the consent.
+    }
     List<OwnerConsent> needed = new ArrayList<>();
     for (KeyRecord record : next.keyRecords()) {
       Ring.KeySet key = before.keys.get(record.name());

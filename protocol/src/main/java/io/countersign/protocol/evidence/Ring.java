@@ -32,7 +32,6 @@ public final class Ring {
   /** The most keys of which one device may hold shares; deleted keys do not count. */
   public static final int MAX_KEYS_PER_DEVICE = KeySets.MOST;
 
-  private final Octets genesis;
   private volatile RingView view;
 
   /**
@@ -158,13 +157,7 @@ public final class Ring {
     }
   }
 
-  Ring(RingView first) {
-    this.genesis = first.hash;
-    this.view = first;
-  }
-
-  private Ring(Octets genesis, RingView view) {
-    this.genesis = genesis;
+  Ring(RingView view) {
     this.view = view;
   }
 
@@ -173,7 +166,7 @@ public final class Ring {
    * does not affect it.
    */
   public Ring snapshot() {
-    return new Ring(genesis, view);
+    return new Ring(view);
   }
 
   /** A validated successor of the current record, ready for {@link #take}. */
@@ -241,20 +234,8 @@ public final class Ring {
     RingView now = view;
     int version =
         now.formatVersion < AccessPolicy.RECORD_VERSION ? RingRecord.VERSION : now.formatVersion;
-    return requireProposal(now, now.next(new Configuration(record, now.policy), hash, version));
-  }
-
-  /**
-   * Runs the checks for a record that is not signed yet.
-   *
-   * @return the keys that it adds
-   */
-  static List<KeySet> requireProposal(RingView now, RingView next) {
-    RingSuccession.checkProposed(now, next);
-    return next.keys.values().stream()
-        .filter(
-            key -> now.keys.values().stream().noneMatch(k -> k.recordId().equals(key.recordId())))
-        .toList();
+    return RingSuccession.checkProposed(
+        now, now.next(new Configuration(record, now.policy), hash, version));
   }
 
   /** Returns the immutable view of the current record. */
@@ -317,7 +298,7 @@ public final class Ring {
 
   /** Returns the ring's permanent fingerprint: the SHA-256 of the payload of record 0. */
   public Octets genesis() {
-    return genesis;
+    return view.hashes.get(0);
   }
 
   /** Returns the full content of the current record, whichever version it was written in. */
@@ -485,7 +466,10 @@ public final class Ring {
         .toList();
   }
 
-  /** Returns the keys whose shares must be destroyed: deleted keys and former admin keys. */
+  /**
+   * Returns deleted keys and former admin keys. Destroy their shares, and those of {@link
+   * KeyEpochs#former}.
+   */
   public List<KeySet> retiredKeys() {
     RingView now = view;
     return Stream.concat(now.replaced.stream(), now.keys.values().stream().filter(KeySet::deleted))

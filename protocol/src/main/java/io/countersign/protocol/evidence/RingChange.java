@@ -1,6 +1,8 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.internal.CustodyEffects;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -9,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -47,7 +48,8 @@ public final class RingChange {
   }
 
   /**
-   * Permanently revokes a party or agent.
+   * Permanently revokes a party or agent. A pending resharing that would give a revoked device
+   * shares is cancelled.
    *
    * @throws EvidenceException {@code ring-record:change} if the name is unknown or already revoked
    */
@@ -56,16 +58,40 @@ public final class RingChange {
       RingRecord.PartyEntry old = party(name);
       require(!old.revoked(), name + " is revoked already");
       parties.set(parties.indexOf(old), old.revokedNow());
+      String device =
+          ring.party(name)
+              .filter(party -> party.role() == Role.MESSAGE_SERVER)
+              .map(server -> ring.servedBy(server).name())
+              .orElse(name);
+      ring.policy().custody().reshares().stream()
+          .filter(order -> order.holder(device).isPresent())
+          .filter(order -> policy.custody().reshares().contains(order))
+          .forEach(order -> cancelReshare(order.key()));
+      custody(custody -> custody.withLeaving(name, false));
       return this;
     }
     RingRecord.AgentEntry old = agent(name);
     require(!old.revoked(), name + " is revoked already");
-    agents.replaceAll(
-        a ->
-            a.name().equals(name)
-                ? new RingRecord.AgentEntry(
-                    name, a.device(), a.node(), a.userKey(), a.notAfter(), true, a.keys())
-                : a);
+    agents.replaceAll(a -> a.name().equals(name) ? a.revokedNow() : a);
+    return this;
+  }
+
+  /**
+   * Revokes a device at once, with its message server, its machines, and each of their agents'
+   * nodes that then serves only revoked devices. Any of them may be revoked already.
+   *
+   * @throws EvidenceException {@code ring-record:change} if there is no such device
+   */
+  public RingChange retire(String device) {
+    RingRecord.PartyEntry old = party(device);
+    require(old.role().equals(Role.DEVICE.label()), device + " is not a device");
+    if (!old.revoked()) {
+      revoke(device);
+    }
+    RingRecord after =
+        CustodyEffects.departed(new Configuration(build(Instant.EPOCH), policy), device).record();
+    after.parties().forEach(this::put);
+    after.agents().forEach(this::put);
     return this;
   }
 
@@ -112,14 +138,19 @@ public final class RingChange {
   }
 
   /**
-   * Replaces a device's guard policy.
+   * Replaces a device's guard policy, or gives one to a device that this change adds.
    *
    * @throws EvidenceException {@code ring-record:change} if the device has no guard
    */
   public RingChange guard(GuardPolicy policy) {
-    require(
-        ring.guard(policy.device()).isPresent(), policy.device() + " is not a device with a guard");
-    guards.replaceAll(old -> old.device().equals(policy.device()) ? policy : old);
+    String device = policy.device();
+    boolean isNew =
+        ring.party(device).isEmpty() && parties.stream().anyMatch(p -> p.name().equals(device));
+    require(isNew || ring.guard(device).isPresent(), device + " is not a device with a guard");
+    guards.replaceAll(old -> old.device().equals(device) ? policy : old);
+    if (!guards.contains(policy)) {
+      guards.add(policy);
+    }
     return this;
   }
 
@@ -162,10 +193,7 @@ public final class RingChange {
     // A new admin key has its own quorums.
     policy
         .key(record.name())
-        .map(
-            k ->
-                new AccessPolicy.Key(
-                    k.name(), Map.of(), k.selfApproval(), k.veto(), k.chained(), k.ownerConsent()))
+        .map(AccessPolicy.Key::withoutQuorums)
         .ifPresent(settings -> policy = policy.with(settings));
     return this;
   }
@@ -213,6 +241,52 @@ public final class RingChange {
     require(at >= 0, "there is no key '" + Name.printable(name) + "' in ring " + ring.name());
     require(!keys.get(at).deleted(), name + " is deleted already");
     keys.set(at, keys.get(at).deletedNow());
+    return custody(custody -> custody.withoutReshare(name));
+  }
+
+  /** Orders a resharing of a key, in place of any pending one. */
+  public RingChange reshare(String key, int threshold, List<Custody.Holder> devices) {
+    Custody.Reshare order = new Custody.Reshare(key, ring.view().settled(), threshold, devices);
+    return custody(custody -> custody.with(order));
+  }
+
+  /**
+   * Orders new shares of a key for its unrevoked devices, as this change has them so far.
+   *
+   * @throws EvidenceException {@code ring-record:change} if the key is unknown or deleted
+   */
+  public RingChange refresh(String key) {
+    Configuration content = new Configuration(build(Instant.EPOCH), policy);
+    Optional<KeyRecord> record = content.key(key);
+    require(
+        record.isPresent(), "there is no key '" + Name.printable(key) + "' in ring " + ring.name());
+    return reshare(
+        key, record.orElseThrow().threshold(), ReshareOrder.holders(content, record.orElseThrow()));
+  }
+
+  /**
+   * Cancels a pending resharing. The leaving devices that hold the key then stay.
+   *
+   * @throws EvidenceException {@code ring-record:change} if none is ordered
+   */
+  public RingChange cancelReshare(String key) {
+    require(
+        policy.custody().reshare(key).isPresent(),
+        "no resharing of key '" + Name.printable(key) + "' is ordered");
+    ring.key(key).stream()
+        .flatMap(set -> set.record().devices().stream())
+        .forEach(device -> custody(custody -> custody.withLeaving(device.name(), false)));
+    return custody(custody -> custody.withoutReshare(key));
+  }
+
+  /** Has a device revoked once it holds no key. Each of its keys needs an order without it. */
+  public RingChange leave(String device) {
+    return custody(custody -> custody.withLeaving(device, true));
+  }
+
+  /** Changes the custody, starting from the result of earlier calls. */
+  public RingChange custody(UnaryOperator<Custody> change) {
+    policy = policy.custody(change);
     return this;
   }
 
@@ -276,7 +350,8 @@ public final class RingChange {
     RingView view = ring.view();
     Configuration next = new Configuration(build(now), policy);
     Octets hash = Octets.of(Json.write(next)).sha256();
-    Ring.requireProposal(view, view.next(next, hash, RingSuccession.versionFor(view, next)));
+    RingSuccession.checkProposed(
+        view, view.next(next, hash, RingSuccession.versionFor(view, next)));
     return next;
   }
 

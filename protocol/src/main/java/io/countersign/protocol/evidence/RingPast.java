@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the rules need to know of earlier records.
@@ -20,12 +22,16 @@ import java.util.stream.Collectors;
  *     first listed
  * @param setApart the keys whose approvers differed from the admin key's when they entered the ring
  * @param keysAdded by modulus, the time of the first record that listed each key, in epoch seconds
+ * @param keysReshared by modulus, the time of the latest record that reshared each key
+ * @param formerEpochs the keys as they were when each epoch ended, oldest first
  */
 record RingPast(
     List<Ring.Party> formerParties,
     Map<Octets, String> keyOwners,
     Set<String> setApart,
-    Map<BigInteger, Long> keysAdded) {
+    Map<BigInteger, Long> keysAdded,
+    Map<BigInteger, Long> keysReshared,
+    List<Ring.KeySet> formerEpochs) {
 
   /** Returns the past up to and including a record. */
   static RingPast of(Optional<RingView> before, RingView now) {
@@ -52,7 +58,28 @@ record RingPast(
             .map(last -> last.past.keyOwners())
             .filter(known -> known.size() == owners.size())
             .orElse(owners);
-    return new RingPast(former, shared, apart, keysAdded(before, now));
+    RingPast past =
+        new RingPast(
+            former,
+            shared,
+            apart,
+            keysAdded(before, now),
+            before.map(last -> last.past.keysReshared()).orElse(Map.of()),
+            before.map(last -> last.past.formerEpochs()).orElse(List.of()));
+    for (Ring.KeySet was : before.map(last -> last.keys.values()).orElse(List.of())) {
+      Ring.KeySet is = now.keys.getOrDefault(was.name(), was);
+      if (KeyEpochs.isLater(was, is)) {
+        past = past.ending(was, AutomaticRecord.issued(now.record));
+      }
+    }
+    return past;
+  }
+
+  private RingPast ending(Ring.KeySet epoch, long at) {
+    Map<BigInteger, Long> reshared = new HashMap<>(keysReshared);
+    reshared.put(epoch.modulus(), at);
+    List<Ring.KeySet> ended = Stream.concat(formerEpochs.stream(), Stream.of(epoch)).toList();
+    return new RingPast(formerParties, keyOwners, setApart, keysAdded, reshared, ended);
   }
 
   private static Map<BigInteger, Long> keysAdded(Optional<RingView> before, RingView now) {

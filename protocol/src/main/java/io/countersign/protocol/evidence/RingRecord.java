@@ -63,7 +63,7 @@ public record RingRecord(
       boolean revoked) {
 
     /** Returns a revoked copy. */
-    PartyEntry revokedNow() {
+    public PartyEntry revokedNow() {
       return new PartyEntry(name, role, address, identity, agreement, tls, "", true);
     }
 
@@ -106,8 +106,13 @@ public record RingRecord(
       return new AgentEntry(name, device, node, userKey, time, revoked, keys);
     }
 
+    /** Returns a revoked copy. */
+    public AgentEntry revokedNow() {
+      return new AgentEntry(name, device, node, userKey, notAfter, true, keys);
+    }
+
     /** Returns a copy with the right to approve for a key granted or removed. */
-    AgentEntry entitled(String key, boolean may) {
+    public AgentEntry entitled(String key, boolean may) {
       if (keys.contains(key) == may) {
         return this;
       }

@@ -8,8 +8,8 @@ import java.util.List;
  * <p>In any version, it may add keys, revise their purposes, permanently delete them, replace the
  * admin key and change guard policies. A record that would leave the ring unable to sign another is
  * rejected, because that could never be repaired. The rules for members depend on the version:
- * {@link FixedMembershipRules} before version 3, then {@link MembershipRules}, {@link PolicyRules}
- * and {@link QuorumRules}.
+ * {@link FixedMembershipRules} before version 3, then {@link MembershipRules}, {@link PolicyRules},
+ * {@link CustodyRules} and {@link QuorumRules}.
  */
 final class RingSuccession {
   private RingSuccession() {}
@@ -31,9 +31,7 @@ final class RingSuccession {
     } else {
       MembershipRules.checkEntries(last, next);
     }
-    require(
-        GuardRules.haveSameDevices(last.guards(), next.guards()),
-        "it gives a device a guard, or takes one away");
+    require(GuardRules.keepsDevices(last, next), "it gives a device a guard, or takes one away");
     require(!content.hasSameContent(before.configuration()), "it changes nothing");
   }
 
@@ -63,6 +61,7 @@ final class RingSuccession {
     } else {
       PolicyRules.check(next);
       MembershipRules.check(before, next);
+      CustodyRules.check(before, next);
       checkUsable(next);
       QuorumRules.check(before, next);
     }
@@ -72,6 +71,7 @@ final class RingSuccession {
   static void checkFirst(RingView first) {
     PolicyRules.check(first);
     MembershipRules.checkFirst(first);
+    CustodyRules.checkFirst(first);
     QuorumRules.checkFirst(first);
   }
 
@@ -93,7 +93,9 @@ final class RingSuccession {
       if (name.equals(RingRecord.SWA)) {
         require(!is.deleted(), "the swa key is never deleted: give it a successor");
       } else {
-        require(is.isSame(was) || isRevised(was, is), "it has another key set for " + name);
+        require(
+            is.isSame(was) || isRevised(was, is) || KeyEpochs.isLater(was, is),
+            "it has another key set for " + name);
         require(is.deleted() || !was.deleted(), name + " was deleted");
       }
     }
@@ -112,9 +114,10 @@ final class RingSuccession {
    * Runs the checks that apply only before a record is signed. Stored records are exempt, so a ring
    * whose history breaks one still opens.
    *
+   * @return the keys that it adds or revises
    * @throws EvidenceException {@code ring-record:change}
    */
-  static void checkProposed(RingView before, RingView next) {
+  static List<Ring.KeySet> checkProposed(RingView before, RingView next) {
     for (Ring.KeySet key : next.keys.values()) {
       require(
           before.keys.containsKey(key.name()) || !key.record().purposes().contains(Purposes.ADMIN),
@@ -123,6 +126,14 @@ final class RingSuccession {
     if (next.formatVersion >= AccessPolicy.RECORD_VERSION) {
       ProposalRules.check(before, next);
     }
+    return next.keys.values().stream()
+        .filter(
+            key ->
+                before.keys.values().stream()
+                    .noneMatch(
+                        was ->
+                            was.recordId().equals(key.recordId()) || KeyEpochs.isLater(was, key)))
+        .toList();
   }
 
   /**

@@ -87,7 +87,7 @@ final class RingView {
     this.guards = GuardRules.read(record.guards(), parties);
     this.keys =
         before
-            .map(last -> KeySets.next(last, record.keys(), parties, registrations))
+            .map(last -> KeySets.next(last, record, parties, registrations))
             .orElseGet(() -> KeySets.first(record.keys(), parties, registrations));
     this.replaced = before.map(last -> replaced(last, swa())).orElse(List.of());
     this.formatVersion =
@@ -114,7 +114,7 @@ final class RingView {
   }
 
   private static List<Ring.KeySet> replaced(RingView last, Ring.KeySet swa) {
-    return last.swa().recordId().equals(swa.recordId())
+    return last.swa().modulus().equals(swa.modulus())
         ? last.replaced
         : Stream.concat(last.replaced.stream(), Stream.of(last.swa())).toList();
   }

@@ -1,12 +1,13 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.RequesterRights;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 
 /**
  * A signing request with its JWS. An instance from {@link #verified} has a valid signature from a
- * registered requester.
+ * registered requester, or from a coordinator if it declares an {@link AutomaticRecord}.
  *
  * @param jws the signed text, kept byte for byte
  * @param request the parsed payload
@@ -50,7 +51,7 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
     SigningRequest request = read.request();
     Ring.Party requester =
         ring.party(request.requester())
-            .filter(p -> p.role() == Role.REQUESTER)
+            .filter(p -> p.role() == Role.REQUESTER || AutomaticRecord.isDeclared(ring, request))
             .orElseThrow(
                 () ->
                     new EvidenceException(

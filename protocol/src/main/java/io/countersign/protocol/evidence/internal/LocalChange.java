@@ -81,7 +81,11 @@ public final class LocalChange {
             .isPresent()
         && entries(content, name).stream()
             .allMatch(
-                a -> a.device().equals(managed.device()) && managed.keys().containsAll(a.keys()));
+                a -> a.device().equals(managed.device()) && managed.keys().containsAll(a.keys()))
+        && content.policy().custody().reshares().stream()
+            .filter(order -> !managed.keys().contains(order.key()))
+            .flatMap(order -> order.devices().stream())
+            .noneMatch(holder -> holder.approvers().contains(name));
   }
 
   private static List<RingRecord.AgentEntry> entries(Configuration content, String name) {
@@ -96,6 +100,7 @@ public final class LocalChange {
         policy.keys(),
         policy.manufacturers(),
         policy.classes(),
-        policy.limits());
+        policy.limits(),
+        policy.custody());
   }
 }

@@ -75,6 +75,9 @@ public final class ProposedRecord {
     if (document == null) {
       throw new EvidenceException(CHANGE, "the record did not come with its request");
     }
+    if (AutomaticRecord.isDeclared(ring, request)) {
+      AutomaticRecord.check(ring, document.toByteArray());
+    }
     Configuration next = AdminDocument.proposedConfiguration(document.toByteArray(), ring);
     check(next, ring, now, asIssued);
     require(

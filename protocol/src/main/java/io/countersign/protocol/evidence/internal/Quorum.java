@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  *
  * @param approvingDevice the device whose agents approve and which their approvals name: the
  *     signing device itself, except for a {@link LocalChange}
- * @param need the number of approvals
+ * @param need the number of approvals; 0 only for an {@link AutomaticRecord}
  * @param chained true if each approval must cover the one before it
  * @param local true for a {@link LocalChange}
  * @param use the request to be signed, if {@code request} is the {@link Mandate} that covers it
@@ -42,6 +42,9 @@ public record Quorum(
 
   /** Returns the quorum of a signing device. Pass a {@link Ring#snapshot}. */
   public static Quorum of(Ring ring, SigningRequest request, String device) {
+    if (AutomaticRecord.isDeclared(ring, request)) {
+      return new Quorum(ring, request, device, 0, false, false, Optional.empty());
+    }
     boolean chained = ring.settings(request.key()).chained();
     Optional<AccessPolicy.LocalClass> managed = LocalChange.declared(ring, request);
     if (managed.isPresent()) {
@@ -104,6 +107,9 @@ public record Quorum(
 
   private Optional<Objection> objection(Ring.Agent agent) {
     AccessPolicy policy = ring.policy();
+    if (need == 0) {
+      return objection("approval:rule", " is not asked: an automatic record takes no approvals");
+    }
     if (!agent.device().equals(approvingDevice)) {
       return objection(
           "approval:device", " does not serve " + approvingDevice + ", whose people decide this");
