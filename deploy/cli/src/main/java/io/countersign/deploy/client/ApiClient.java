@@ -3,6 +3,7 @@ package io.countersign.deploy.client;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
+import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
@@ -244,6 +245,11 @@ public final class ApiClient {
 
   public StatusView status() throws InterruptedException {
     return read(get("/v1/status", Duration.ZERO), StatusView.class);
+  }
+
+  /** Returns the state of the keys' shares and of pending resharings. */
+  public CustodyView custody() throws InterruptedException {
+    return read(get("/v1/custody", Duration.ZERO), CustodyView.class);
   }
 
   private byte[] post(String path, Object body) throws InterruptedException {
