@@ -217,6 +217,11 @@ public record Custody(
     return new Custody(reshares, names, keys, copies, restores, origins);
   }
 
+  /** Returns a copy in which a key has another unlock mode, and the same schedule. */
+  public Custody withUnlock(String key, String mode) {
+    return with(new Storage(key, mode, storage(key).refreshEvery()));
+  }
+
   public Custody withoutReshare(String key) {
     List<Reshare> others = reshares.stream().filter(entry -> !entry.key().equals(key)).toList();
     return new Custody(others, leaving, keys, copies, restores, origins);

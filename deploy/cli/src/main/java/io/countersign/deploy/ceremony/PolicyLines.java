@@ -1,6 +1,7 @@
 package io.countersign.deploy.ceremony;
 
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import java.util.ArrayList;
@@ -40,6 +41,13 @@ final class PolicyLines {
       lines.add(
           "class %s for %s: %d people of %s add and revoke its members"
               .formatted(one.name(), list(one.keys(), "no key"), one.quorum(), one.device()));
+    }
+    for (Custody.Storage one : policy.custody().keys()) {
+      if (policy.custody().isLocked(one.name())) {
+        lines.add(
+            "key %s has unlock = %s: from a device's first start, only its approvers' cards open its share"
+                .formatted(one.name(), one.unlock()));
+      }
     }
     for (AccessPolicy.Limits one : policy.limits()) {
       LimitTerms.described(one)

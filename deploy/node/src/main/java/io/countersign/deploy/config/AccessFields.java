@@ -5,6 +5,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Name;
@@ -33,13 +34,14 @@ final class AccessFields {
   private static final Duration TEMPORARY = Duration.ofHours(12);
   private static final String EVERYTHING = "approve-everything";
   private static final String CONSENT = "owner-consent";
+  private static final String UNLOCK = "unlock";
 
   /** The settings of the file, and then those of a key, that version 1 lacks. */
   private static final List<String> OF_FILE =
       List.of("people", "machines", "classes", "administrator");
 
   private static final List<String> OF_KEY =
-      List.of("veto", "chained", "self-approval", CONSENT, "limits");
+      List.of("veto", "chained", "self-approval", CONSENT, "limits", UNLOCK);
 
   /** A rule without lists covers neither the admin key nor changes of another key. */
   private static final List<MachineRule> ALL_RULES =
@@ -55,6 +57,7 @@ final class AccessFields {
   private final List<Requester> requesters = new ArrayList<>();
   private final List<Settings> settings = new ArrayList<>();
   private final List<AccessPolicy.Limits> limits = new ArrayList<>();
+  private final Map<String, String> unlockModes = new LinkedHashMap<>();
   private String administrator = "";
   private Duration temporary = Duration.ofSeconds(PlanAccess.NONE.temporarySeconds());
 
@@ -199,6 +202,9 @@ final class AccessFields {
 
   /** Reads the approval settings and the limits of the next key. */
   void key(Fields key) {
+    if (key.has(UNLOCK)) {
+      unlock(key.text("name", ""), key.text(UNLOCK));
+    }
     if (key.has("limits")) {
       limits(key.text("name", ""), key.object("limits"));
     }
@@ -210,6 +216,16 @@ final class AccessFields {
             key.flag("veto", false),
             key.flag("chained", false),
             key.has(CONSENT) ? Optional.of(key.flag(CONSENT, false)) : Optional.empty()));
+  }
+
+  private void unlock(String key, String mode) {
+    if (Custody.Storage.MODES.contains(mode)) {
+      unlockModes.put(key, mode);
+    } else {
+      problems.add(
+          "key %s: unlock is '%s': use file, arming or request"
+              .formatted(Name.printable(key), Name.printable(mode)));
+    }
   }
 
   private void limits(String key, Fields fields) {
@@ -313,6 +329,9 @@ final class AccessFields {
             makers.stream().map(AccessFields::manufacturer).toList(),
             classes,
             limits);
+    for (Map.Entry<String, String> mode : unlockModes.entrySet()) {
+      policy = policy.custody(custody -> custody.withUnlock(mode.getKey(), mode.getValue()));
+    }
     return new PlanAccess(policy, administrator, temporary.toSeconds());
   }
 

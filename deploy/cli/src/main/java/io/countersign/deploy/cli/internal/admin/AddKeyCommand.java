@@ -9,6 +9,7 @@ import io.countersign.deploy.cli.internal.ceremony.PlanOutput;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.UnlockOption;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
@@ -65,6 +66,8 @@ final class AddKeyCommand implements Callable<Integer> {
               + " participants.")
   private Optional<Path> output = Optional.empty();
 
+  @Mixin private UnlockOption unlock = new UnlockOption();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
@@ -74,6 +77,14 @@ final class AddKeyCommand implements Callable<Integer> {
       if (output.isPresent()) {
         Plan plan = checked(further.plan(file), session.ring(), updater);
         PlanOutput.write(plan, output.get(), file);
+        unlock
+            .mode()
+            .ifPresent(
+                mode ->
+                    Console.say(
+                        "the plan has no unlock mode: give --unlock "
+                            + mode
+                            + " again with the transcript"));
         return ExitCode.DONE.code();
       }
       if (PlanFile.isOfOneCeremony(file)) {
@@ -97,8 +108,7 @@ final class AddKeyCommand implements Callable<Integer> {
     }
   }
 
-  private static int add(Outcome made, RingUpdater updater)
-      throws IOException, InterruptedException {
+  private int add(Outcome made, RingUpdater updater) throws IOException, InterruptedException {
     Session session = updater.session();
     return updater.apply(
         ring -> change(ring, made.further(), session.keys().identity()),
@@ -145,16 +155,17 @@ final class AddKeyCommand implements Callable<Integer> {
     Console.say(
         "the devices have their shares. If this command stops before the keys are added, resume"
             + " with "
-            + Shell.line("countersign", "admin", "add-key", transcript.toString()));
+            + Shell.line("countersign", "admin", "add-key", transcript.toString())
+            + unlock.mode().map(mode -> " --unlock " + mode).orElse(""));
     return transcript;
   }
 
-  private static RingChange change(
-      Ring ring, List<Outcome.FurtherKey> keys, IdentitySigner asking) {
+  private RingChange change(Ring ring, List<Outcome.FurtherKey> keys, IdentitySigner asking) {
     RingChange change = RingChange.of(ring);
     for (Outcome.FurtherKey key : keys) {
       if (!DealtKeys.isIn(ring, key.record())) {
         change.addKey(key.record(), key.families(), key.holders(), key.agents(), asking);
+        RingChange unused = unlock.addTo(change, key.record().name());
       }
     }
     return change;

@@ -82,6 +82,9 @@ final class CaInitCommand implements Callable<Integer> {
               target,
               root -> CertificateText.pem(List.of(root)));
       result.value().map(CertificateText::sentence).ifPresent(Console::say);
+      if (result.value().isPresent()) {
+        options.rootKeyAdvice().ifPresent(Console::say);
+      }
       return CaSigning.report(result, output, options.json(), CertificateText::fields);
     }
   }

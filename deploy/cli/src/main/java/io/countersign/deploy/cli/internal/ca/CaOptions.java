@@ -4,9 +4,13 @@ import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -23,6 +27,19 @@ final class CaOptions {
 
   CertificateAuthority open() throws IOException, InterruptedException {
     return CertificateAuthority.open(ring.existing().clientConfig(), key);
+  }
+
+  /** Returns advice for a root key of a ring of people, if a device's folder yields its share. */
+  Optional<String> rootKeyAdvice() throws IOException {
+    try (Session session = Session.open(ring.existing())) {
+      AccessPolicy policy = session.ring().policy();
+      return policy.people().isEmpty()
+              || policy.custody().unlock(key).equals(Custody.Storage.REQUEST)
+          ? Optional.empty()
+          : Optional.of(
+              "recommended for a root key, so that its shares open only with their approvers' cards: countersign admin key-settings %s --unlock request"
+                  .formatted(key));
+    }
   }
 
   String key() {

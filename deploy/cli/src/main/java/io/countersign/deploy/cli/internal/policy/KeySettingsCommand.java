@@ -4,6 +4,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.UnlockOption;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "key-settings",
     description = {
-      "Show or set how a key's approvals count.",
+      "Show or set a key's approval and unlock settings.",
       "Settings that are not named stay as they are. Without options, they are shown.",
       "Example: countersign admin key-settings release --veto --no-self-approval",
       ChangeOptions.EXITS
@@ -50,19 +51,23 @@ public final class KeySettingsCommand implements Callable<Integer> {
       description = "The key's own approvers must consent to changes that widen access to it.")
   private Optional<Boolean> ownerConsent = Optional.empty();
 
+  @Mixin private UnlockOption unlock = new UnlockOption();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     PolicyChanges.Settings wanted =
         new PolicyChanges.Settings(selfApproval, veto, chained, ownerConsent);
     try (RingUpdater updater = RingUpdater.open(options, change)) {
-      if (wanted.isEmpty()) {
+      if (wanted.isEmpty() && unlock.mode().isEmpty()) {
         Overview.of(updater.ring())
             .onlyKey(Names.key(updater.ring(), key).name())
             .print(options.json());
         return ExitCode.DONE.code();
       }
       return updater.apply(
-          ring -> PolicyChanges.settings(ring, key, wanted), "key " + key + " has these settings");
+          ring ->
+              unlock.addTo(PolicyChanges.settings(ring, key, wanted), Names.key(ring, key).name()),
+          "key " + key + " has these settings");
     }
   }
 }

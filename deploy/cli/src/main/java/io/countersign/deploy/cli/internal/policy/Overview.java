@@ -57,6 +57,7 @@ record Overview(
       boolean veto,
       boolean chained,
       boolean ownerConsent,
+      String unlock,
       String smallestSets,
       AccessPolicy.Limits limits) {}
 
@@ -108,6 +109,7 @@ record Overview(
         settings.veto(),
         settings.chained(),
         settings.ownerConsent(),
+        ring.policy().custody().unlock(key.name()),
         SmallestSets.of(ring, key.name()).text(),
         ring.policy().limits(key.name()));
   }
@@ -203,12 +205,13 @@ record Overview(
             List.of(
                 "key %s: %d of %d devices; approvals needed: %s"
                     .formatted(row.name(), row.threshold(), quorums.size(), Names.listed(quorums)),
-                "  self-approval %s, veto %s, chained %s, owner-consent %s"
+                "  self-approval %s, veto %s, chained %s, owner-consent %s, unlock %s"
                     .formatted(
                         onOff(row.selfApproval()),
                         onOff(row.veto()),
                         onOff(row.chained()),
-                        onOff(row.ownerConsent())),
+                        onOff(row.ownerConsent()),
+                        row.unlock()),
                 "  " + row.smallestSets()));
     LimitTerms.described(row.limits())
         .forEach((label, value) -> lines.add("  limit " + label + ": " + value));
