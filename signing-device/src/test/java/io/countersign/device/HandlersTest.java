@@ -27,7 +27,7 @@ class HandlersTest {
 
   @Test
   void theCoreHandlesEveryRequest() {
-    // Replies are refused as message:type, and the front handles configuration records.
+    // Replies are refused as message:type, and the actors handle records and resharing.
     Handlers.in(DeviceCore.class, "answer")
         .assertCover(
             DeviceProtocol.class,
@@ -40,6 +40,7 @@ class HandlersTest {
             DeviceProtocol.HeadTold.class,
             DeviceProtocol.Halted.class,
             DeviceProtocol.DeviceState.class,
+            DeviceProtocol.Reshare.class,
             DeviceProtocol.NextRecord.class);
   }
 

@@ -202,6 +202,14 @@ public sealed interface DeviceProtocol extends WireMessage {
    */
   record NextRecord(String record) implements DeviceProtocol {}
 
+  /**
+   * A request or reply of a resharing run. Sent only in a ring whose records have version 3.
+   *
+   * @param type the name of the enclosed message, such as {@code Deal}
+   * @param payload that message, in CBOR
+   */
+  record Reshare(String type, Octets payload) implements DeviceProtocol {}
+
   /** Asks for the device's status. */
   record Probe(long id) implements DeviceProtocol {}
 

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.OctetsModule;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -115,9 +116,28 @@ public final class Wire {
   public static WireMessage decode(String type, byte[] payload) {
     Class<? extends WireMessage> wanted = TYPES.get(type);
     if (wanted == null) {
-      throw new WireException("wire:type", "unknown type '" + Name.printable(type) + "'");
+      throw unknown(type);
     }
     return decode("wire:payload", payload, wanted);
+  }
+
+  /**
+   * Decodes a message that is enclosed in another.
+   *
+   * @param type the simple name of one of the sealed type's cases
+   * @throws WireException as {@link #decode(String, byte[])}
+   */
+  public static <T> T decodeCase(Class<T> sealed, String type, Octets payload) {
+    for (Class<?> one : sealed.getPermittedSubclasses()) {
+      if (one.getSimpleName().equals(type)) {
+        return decode("wire:payload", payload.toByteArray(), one.asSubclass(sealed));
+      }
+    }
+    throw unknown(type);
+  }
+
+  private static WireException unknown(String type) {
+    return new WireException("wire:type", "unknown type '" + Name.printable(type) + "'");
   }
 
   static <T> T decode(String check, byte[] octets, Class<T> type) {

@@ -87,6 +87,7 @@ final class Messages {
             new DeviceProtocol.HeadTold(new HeadStatement("amber", 99, HEADER, SIGNATURE)),
             new AgentProtocol.AgentHeads(List.of(new HeadStatement("amber", 7, HEADER, SIGNATURE))),
             new AgentProtocol.AgentHeadTold(HeadStatement.NONE),
+            new DeviceProtocol.Reshare("Invite", filled(5, 5)),
             new Probe(Long.MAX_VALUE),
             new DeviceState(
                 7,

@@ -1,0 +1,35 @@
+package io.countersign.protocol.reshare.internal;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.thresholdrsa.Enc;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.function.UnaryOperator;
+
+/**
+ * A target's encryption key for one run, signed with its identity key. The private key exists only
+ * in the device's memory, and only until the run ends.
+ */
+public record SignedKey(String device, Octets key, Octets signature) {
+  /** Signs a public key for one run. */
+  public static SignedKey sign(
+      ReshareOrder order, int epoch, String device, Octets key, UnaryOperator<Octets> identity) {
+    return new SignedKey(device, key, identity.apply(signed(order, epoch, device, key)));
+  }
+
+  /** Returns true if the device is a target of the order, and signed this key for this run. */
+  public boolean isValid(Ring ring, ReshareOrder order, int epoch) {
+    return order.indexOf(device).isPresent()
+        && Statements.isSigned(ring, device, signed(order, epoch, device, key), signature);
+  }
+
+  private static Octets signed(ReshareOrder order, int epoch, String device, Octets key) {
+    return new Enc()
+        .text("countersign/reshare-key")
+        .octets(order.id())
+        .number(epoch)
+        .text(device)
+        .octets(key)
+        .toOctets();
+  }
+}
