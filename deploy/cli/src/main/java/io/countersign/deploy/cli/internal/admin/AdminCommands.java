@@ -6,6 +6,11 @@ import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.FormatsCommand;
 import io.countersign.deploy.cli.internal.change.RecordDelivery;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.device.AddDeviceCommand;
+import io.countersign.deploy.cli.internal.device.RefreshCommand;
+import io.countersign.deploy.cli.internal.device.RemoveDeviceCommand;
+import io.countersign.deploy.cli.internal.device.ReplaceDeviceCommand;
+import io.countersign.deploy.cli.internal.device.ReshareCommand;
 import io.countersign.deploy.cli.internal.history.DiffCommand;
 import io.countersign.deploy.cli.internal.history.HistoryCommand;
 import io.countersign.deploy.cli.internal.member.AddNodeCommand;
@@ -80,6 +85,11 @@ import picocli.CommandLine.Parameters;
       AddressCommand.class,
       ReplaceNodeCommand.class,
       WelcomeCommand.class,
+      AddDeviceCommand.class,
+      RemoveDeviceCommand.class,
+      ReplaceDeviceCommand.class,
+      ReshareCommand.class,
+      RefreshCommand.class,
       AddKeyCommand.class,
       RenewCommand.class,
       PurposesCommand.class,

@@ -10,26 +10,26 @@ import java.util.Collection;
 import java.util.List;
 
 /** Checks the names that a user typed against the ring. */
-final class Names {
+public final class Names {
   private Names() {}
 
   /** Returns the named devices; {@code all} stands for every device that is not revoked. */
-  static List<String> devices(Ring ring, List<String> typed) {
+  public static List<String> devices(Ring ring, List<String> typed) {
     List<String> known = ring.inForce(Role.DEVICE).stream().map(Ring.Party::name).toList();
     return typed.equals(List.of("all")) && !known.contains("all")
         ? known
         : among(ring, "device", typed, known);
   }
 
-  static List<String> keys(Ring ring, List<String> typed) {
+  public static List<String> keys(Ring ring, List<String> typed) {
     return among(ring, "key", typed, activeKeys(ring));
   }
 
-  static Ring.KeySet key(Ring ring, String typed) {
+  public static Ring.KeySet key(Ring ring, String typed) {
     return ring.key(keys(ring, List.of(typed)).get(0)).orElseThrow();
   }
 
-  static List<String> activeKeys(Ring ring) {
+  public static List<String> activeKeys(Ring ring) {
     return ring.keys().stream().filter(key -> !key.deleted()).map(Ring.KeySet::name).toList();
   }
 
@@ -46,7 +46,7 @@ final class Names {
     return one(ring, role == Role.AGENTS ? "agents' node" : role.label(), typed, known);
   }
 
-  static Ring.Agent approver(Ring ring, String typed) {
+  public static Ring.Agent approver(Ring ring, String typed) {
     if (ring.agent(typed).filter(Ring.Agent::revoked).isPresent()) {
       throw refused(
           typed
@@ -62,7 +62,7 @@ final class Names {
     return ring.policy().localClass(one(ring, "class", typed, known)).orElseThrow();
   }
 
-  static String one(Ring ring, String what, String typed, Collection<String> known) {
+  public static String one(Ring ring, String what, String typed, Collection<String> known) {
     if (!known.contains(typed)) {
       throw mistake(
           "ring %s has no %s '%s'; it has %s"
@@ -77,15 +77,15 @@ final class Names {
     return typed.stream().map(String::strip).distinct().toList();
   }
 
-  static String listed(Collection<String> names) {
+  public static String listed(Collection<String> names) {
     return names.isEmpty() ? "none" : String.join(", ", names);
   }
 
-  static CommandFailure mistake(String message) {
+  public static CommandFailure mistake(String message) {
     return new CommandFailure(ExitCode.LOCAL, message);
   }
 
-  static CommandFailure refused(String message) {
+  public static CommandFailure refused(String message) {
     return new CommandFailure(ExitCode.REFUSED, message);
   }
 }

@@ -1,0 +1,69 @@
+package io.countersign.deploy.cli.internal.device;
+
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.policy.Names;
+import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign admin add-device}: further devices, with shares of existing keys. */
+@Command(
+    name = "add-device",
+    description = {
+      "Add signing devices, and give them shares.",
+      "In a local ring the command creates and starts them, with a guard, a message server and"
+          + " machine approvers if the other devices have those. See docs/devices.md.",
+      "Example: countersign admin add-device dolomite emerald --threshold 3",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+public final class AddDeviceCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
+  @Mixin private HolderOptions holders = new HolderOptions();
+
+  @Parameters(paramLabel = "NAME", arity = "1..*", description = "The new devices.")
+  private List<String> named = List.of();
+
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      split = ",",
+      description = "The keys of which they get a share (default: all).")
+  private List<String> keyNames = List.of();
+
+  @Option(names = "--no-key", description = "Give them no share, for a later key or resharing.")
+  private boolean noKey;
+
+  @Option(
+      names = "--threshold",
+      paramLabel = "T",
+      description = "The new threshold of those keys (default: as now).")
+  private Optional<Integer> threshold = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (noKey && (!keyNames.isEmpty() || threshold.isPresent())) {
+      throw Names.mistake("--no-key goes with neither --key nor --threshold");
+    }
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      Ring ring = updater.ring();
+      Resharing resharing = new Resharing(updater, options, holders);
+      List<Ring.KeySet> keys = noKey ? List.of() : resharing.keys(keyNames, keyNames.isEmpty());
+      List<String> joining = named.stream().distinct().toList();
+      for (String name : joining) {
+        resharing.admit(name, Order.devices(ring, ring.swa()).get(0));
+      }
+      keys.forEach(key -> resharing.order().add(key, joining, threshold));
+      return resharing.run(keys, joining, List.of(), "the ring has " + Names.listed(joining));
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.countersign.deploy.cli.internal.device;
+
+import io.countersign.coordinator.CustodyView;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.policy.Names;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.ApiException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Follows ordered resharings until they are committed, and reports the result. */
+final class Follower {
+  private static final Duration POLL = Duration.ofMillis(250);
+
+  /** How long to wait for receipts after the commit. A device that is down sends its own later. */
+  private static final Duration RECEIPTS = Duration.ofSeconds(10);
+
+  private final RingUpdater updater;
+  private final Goal goal;
+  private final Map<String, String> said = new HashMap<>();
+
+  /**
+   * The end of an order.
+   *
+   * @param keys those that must have no order left
+   * @param joining devices that must have their shares
+   * @param leaving devices that must be revoked
+   */
+  record Goal(List<String> keys, List<String> joining, List<String> leaving) {
+    boolean isReached(CustodyView view, long ordered) {
+      return view.record() >= ordered
+          && orders(view).noneMatch(order -> order.cause().equals("ordered"))
+          && keys(view).allMatch(key -> Collections.disjoint(key.absent(), joining))
+          && Collections.disjoint(view.leaving(), leaving);
+    }
+
+    Stream<CustodyView.Order> orders(CustodyView view) {
+      return view.orders().stream().filter(order -> keys.contains(order.key()));
+    }
+
+    Stream<CustodyView.Key> keys(CustodyView view) {
+      return view.keys().stream().filter(key -> keys.contains(key.name()));
+    }
+  }
+
+  Follower(RingUpdater updater, Goal goal) {
+    this.updater = updater;
+    this.goal = goal;
+  }
+
+  /** Waits for the goal, and sets the updater's exit code if the time is up first. */
+  void follow() throws IOException, InterruptedException {
+    long ordered = updater.ring().sequence();
+    CustodyView view = await(updater.timeout(), now -> goal.isReached(now, ordered));
+    boolean reached = goal.isReached(view, ordered);
+    if (reached) {
+      view =
+          await(
+              RECEIPTS,
+              now -> goal.keys(now).allMatch(key -> key.absent().containsAll(key.undestroyed())));
+    }
+    updater.report("keys", goal.keys(view).toList());
+    updater.report("orders", goal.orders(view).toList());
+    if (reached) {
+      goal.keys(view).flatMap(key -> lines(key).stream()).forEach(Console::say);
+    } else {
+      Console.say(
+          "the order is approved but not finished. The ring goes on by itself; repeat this command"
+              + " to follow it");
+      updater.endWith(
+          goal.orders(view).anyMatch(CustodyView.Order::blocked)
+              ? ExitCode.CANNOT_SUCCEED
+              : ExitCode.PENDING);
+    }
+  }
+
+  private CustodyView await(Duration limit, Predicate<CustodyView> done)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + limit.toNanos();
+    while (true) {
+      boolean late = System.nanoTime() - deadline >= 0;
+      try {
+        CustodyView view = updater.session().api().custody();
+        if (view.record() > updater.ring().sequence()) {
+          updater.fetch();
+        }
+        goal.orders(view).forEach(order -> say(order.key(), order.text()));
+        if (late || done.test(view)) {
+          return view;
+        }
+      } catch (ApiException e) {
+        if (late || !e.transientFailure()) {
+          throw e;
+        }
+        say("", "waiting for a coordinator: " + e.getMessage());
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+    }
+  }
+
+  private void say(String topic, String text) {
+    if (!text.equals(said.put(topic, text))) {
+      Console.say(Console.shown(text));
+    }
+  }
+
+  /** Describes a key's epoch, its receipts and who is missing. */
+  static List<String> lines(CustodyView.Key key) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "key %s is in epoch %d since %s, with the same public key: %d of %s"
+            .formatted(
+                key.name(),
+                key.epoch(),
+                Instant.ofEpochSecond(key.since()),
+                key.threshold(),
+                Names.listed(key.devices())));
+    if (!key.destroyed().isEmpty()) {
+      lines.add("  old shares destroyed, with signed receipts: " + Names.listed(key.destroyed()));
+    }
+    if (!key.undestroyed().isEmpty()) {
+      lines.add("  no receipt yet from: " + Names.listed(key.undestroyed()));
+    }
+    if (!key.absent().isEmpty()) {
+      lines.add("  without a share until they are back: " + Names.listed(key.absent()));
+    }
+    return lines;
+  }
+}

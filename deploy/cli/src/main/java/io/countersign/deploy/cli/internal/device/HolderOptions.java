@@ -1,0 +1,33 @@
+package io.countersign.deploy.cli.internal.device;
+
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options for a device that gets its first share of a key. */
+final class HolderOptions {
+  @Option(
+      names = "--approvers",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "The approvers at a device that is new to a key (default: its own machines, and the people"
+              + " of the replaced device or those who serve all devices of the key).")
+  private List<String> approvers = List.of();
+
+  @Option(
+      names = "--quorum",
+      paramLabel = "N",
+      description =
+          "The approvals that such a device needs (default: as the replaced device, or the key's"
+              + " highest quorum).")
+  private Optional<Integer> quorum = Optional.empty();
+
+  List<String> approvers() {
+    return approvers.stream().map(String::strip).distinct().toList();
+  }
+
+  Optional<Integer> quorum() {
+    return quorum;
+  }
+}

@@ -1,0 +1,60 @@
+package io.countersign.deploy.cli.internal.device;
+
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.policy.Names;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign admin remove-device}: reshares a device's keys without it, and revokes it. */
+@Command(
+    name = "remove-device",
+    description = {
+      "Remove signing devices, and make their shares useless.",
+      "Their keys are reshared among the other devices, and then they are revoked. In a local ring"
+          + " the command also stops them and destroys their files, except the logs.",
+      "Example: countersign admin remove-device emerald",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+public final class RemoveDeviceCommand implements Callable<Integer> {
+  static final String REVOKE_NOW =
+      "Revoke it with the order, as for a stolen device. This is the default for one that is down.";
+
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
+
+  @Parameters(paramLabel = "NAME", arity = "1..*", description = "The devices to remove.")
+  private List<String> named = List.of();
+
+  @Option(
+      names = "--threshold",
+      paramLabel = "T",
+      description = "The new threshold of their keys (default: as now).")
+  private Optional<Integer> threshold = Optional.empty();
+
+  @Option(names = "--revoke-now", description = REVOKE_NOW)
+  private boolean now;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      Resharing resharing = new Resharing(updater, options, new HolderOptions());
+      List<String> leaving = named.stream().distinct().map(resharing::device).toList();
+      resharing.order().remove(leaving, threshold);
+      resharing.retire(leaving, now);
+      return resharing.run(
+          Order.keysOf(updater.ring(), leaving),
+          List.of(),
+          leaving,
+          "the removal of " + Names.listed(leaving) + " is ordered");
+    }
+  }
+}
