@@ -36,6 +36,11 @@ class HandlersTest {
             DeviceProtocol.HopSigned.class,
             DeviceProtocol.Proved.class,
             DeviceProtocol.Vetoed.class,
+            DeviceProtocol.AskLocks.class, // The unlock desk answers these three.
+            DeviceProtocol.Unlock.class,
+            DeviceProtocol.Relock.class,
+            DeviceProtocol.Locks.class,
+            DeviceProtocol.Unlocking.class,
             DeviceProtocol.Refused.class,
             DeviceProtocol.HeadTold.class,
             DeviceProtocol.Halted.class,

@@ -3,6 +3,7 @@ package io.countersign.protocol.wire;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -209,6 +210,83 @@ public sealed interface DeviceProtocol extends WireMessage {
    * @param payload that message, in CBOR
    */
   record Reshare(String type, Octets payload) implements DeviceProtocol {}
+
+  /**
+   * Asks for the state of the shares that the device's agents lock. Sent only if the record, of
+   * version 3, locks a key or has done so.
+   *
+   * @param known ids of the offers that the sender already has
+   */
+  record AskLocks(List<Octets> known) implements DeviceProtocol {
+    public AskLocks {
+      known = known.stream().limit(DeviceState.MAX_KEYS).toList();
+    }
+  }
+
+  /** The reply to {@link AskLocks}: one entry per key that is locked or about to be. */
+  record Locks(List<LockState> keys) implements DeviceProtocol {
+    public Locks {
+      keys = keys.stream().limit(DeviceState.MAX_KEYS).toList();
+    }
+  }
+
+  /**
+   * Gives the device its agents' answers for a request, as they arrive and again before {@link
+   * Prepare}. The device keeps them in memory, and replies with {@link Unlocking}.
+   *
+   * @param request for the entries of a batch, the batch's id
+   * @param content the document of a request of purpose {@code unlock}; otherwise empty
+   * @param approvals those of such a request at this device; otherwise none
+   */
+  record Unlock(
+      Octets request,
+      String signedRequest,
+      Octets content,
+      List<String> approvals,
+      List<UnlockAnswer> answers)
+      implements DeviceProtocol {
+    public Unlock {
+      approvals = List.copyOf(approvals);
+      answers = List.copyOf(answers);
+    }
+  }
+
+  /**
+   * Tells the device that a request has ended, so that it drops the answers. It replies with an
+   * empty {@link Unlocking}.
+   */
+  record Relock(Octets request) implements DeviceProtocol {}
+
+  /**
+   * The answers that a device holds for a request.
+   *
+   * @param need the number of answers that open the share; 0 if none is needed
+   * @param counted the approvers whose answers count
+   * @param again the approvers whose answers are void or wrong
+   * @param offer the offer that further cards must answer, if it is not the current one; else empty
+   * @param open true once a request of purpose {@code unlock} has taken effect here
+   * @param problem the reasons for {@code again}, or why the message had no effect; usually empty
+   */
+  record Unlocking(
+      Octets request,
+      int need,
+      List<String> counted,
+      List<String> again,
+      String offer,
+      boolean open,
+      String problem)
+      implements DeviceProtocol {
+    public Unlocking {
+      counted = LockState.names(counted);
+      again = LockState.names(again);
+      problem = Refusal.shown(problem, Refusal.MAX_DETAIL);
+    }
+
+    /** Returns a reply that lists no answers. */
+    public static Unlocking none(Octets request, String problem) {
+      return new Unlocking(request, 0, List.of(), List.of(), "", false, problem);
+    }
+  }
 
   /** Asks for the device's status. */
   record Probe(long id) implements DeviceProtocol {}

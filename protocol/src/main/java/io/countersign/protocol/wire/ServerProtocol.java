@@ -26,6 +26,7 @@ public sealed interface ServerProtocol extends WireMessage {
     private static boolean isSmall(DeviceProtocol message) {
       return message instanceof DeviceProtocol.Probe
           || message instanceof DeviceProtocol.Heads
+          || message instanceof DeviceProtocol.AskLocks
           || message instanceof DeviceProtocol.NextRecord;
     }
 

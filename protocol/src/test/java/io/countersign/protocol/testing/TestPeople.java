@@ -1,5 +1,6 @@
 package io.countersign.protocol.testing;
 
+import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Approval;
@@ -16,7 +17,6 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.wire.Wire;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +29,7 @@ import java.util.Map;
 public final class TestPeople {
   private final TestRing made;
   private final Map<String, KeyPair> cards = new HashMap<>();
+  private final Map<String, AgreementKey> agreements = new HashMap<>();
 
   public TestPeople(TestRing made) {
     this.made = made;
@@ -38,11 +39,12 @@ public final class TestPeople {
   public String enrol(String name) {
     KeyPair card = InsecureCards.next();
     cards.put(name, card);
+    agreements.put(name, AgreementKey.fresh());
     return new Enrolment(
             Enrolment.VERSION,
             name,
             HexFormat.of().formatHex(card.getPublic().getEncoded()),
-            agreementKey(),
+            HexFormat.of().formatHex(agreement(name).spki()),
             List.of(),
             Instant.now().getEpochSecond())
         .sign(signer(name));
@@ -131,13 +133,8 @@ public final class TestPeople {
     return SignedApproval.sign(approval, AgentKind.PERSON, after, serial, signer(name));
   }
 
-  private static String agreementKey() {
-    try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-      generator.initialize(256);
-      return HexFormat.of().formatHex(generator.generateKeyPair().getPublic().getEncoded());
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has P-256", e);
-    }
+  /** Returns the agreement key of a person's latest card. */
+  public AgreementKey agreement(String name) {
+    return agreements.get(name);
   }
 }

@@ -1,6 +1,7 @@
 package io.countersign.protocol.wire;
 
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AgentProbe;
 import io.countersign.protocol.wire.AgentProtocol.AgentState;
@@ -71,6 +72,18 @@ final class Messages {
             new Proved(REQUEST, 1, HEADER, 3, filled(96, 8)),
             new DeviceProtocol.Veto(REQUEST, "header.payload.signature", "a.b.c"),
             new DeviceProtocol.Vetoed(REQUEST, "amber"),
+            new DeviceProtocol.AskLocks(List.of(HEADER)),
+            new DeviceProtocol.Locks(
+                List.of(new LockState("main", "locked", 1, List.of("ann"), HEADER, "a.b.c", ""))),
+            new DeviceProtocol.Unlock(
+                REQUEST,
+                "a.b.c",
+                Octets.EMPTY,
+                List.of("d.e.f"),
+                List.of(new UnlockAnswer("ann", HEADER, filled(91, 3), filled(80, 4)))),
+            new DeviceProtocol.Relock(REQUEST),
+            new DeviceProtocol.Unlocking(
+                REQUEST, 2, List.of("ann"), List.of("bob"), "", false, "void"),
             new Refused(REQUEST, 1, "amber", Refusal.notAuthorized("quorum", "1 of 2", 1, 2)),
             new DeviceProtocol.Heads(List.of(new HeadStatement("cobalt", 9, HEADER, SIGNATURE))),
             new ServerProtocol.Pass(REQUEST, 1, ServerProtocol.Urgency.ATTEMPT, filled(80, 9)),

@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *       OwnerConsent}.
  *   <li>{@code batch} or {@code grant}: a {@link Mandate} that covers only what the key may sign.
  *       It is approved, and no device signs it.
+ *   <li>{@code unlock}: an {@link UnlockDocument}, for any key. No device signs it either.
  * </ul>
  */
 public final class SigningRule {
@@ -148,6 +150,9 @@ public final class SigningRule {
 
   private static Optional<Violation> checkRequest(
       Ring.KeySet key, SigningRequest request, @Nullable Octets content) {
+    if (UnlockDocument.isRequested(request)) {
+      return checkUnlock(request, content);
+    }
     if (!hasPurpose(key.record(), request.purpose())) {
       return lacks(key, request.purpose());
     }
@@ -177,6 +182,15 @@ public final class SigningRule {
       return checkRevision(key, request, bytes);
     }
     return checkTyped(key.record(), request.purpose(), bytes);
+  }
+
+  private static Optional<Violation> checkUnlock(SigningRequest request, @Nullable Octets content) {
+    try {
+      UnlockDocument unused = UnlockDocument.read(request, content);
+      return Optional.empty();
+    } catch (EvidenceException e) {
+      return violation(Reason.KIND, String.valueOf(e.getMessage()));
+    }
   }
 
   private static Optional<Violation> checkWithoutContent(KeyRecord key, SigningRequest request) {
