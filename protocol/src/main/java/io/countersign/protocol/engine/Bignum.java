@@ -28,6 +28,13 @@ final class Bignum implements AutoCloseable {
     return new Bignum(LibcryptoNumbers.BN_bin2bn(bytes, bytes.length, 0), "BN_bin2bn");
   }
 
+  /** Copies a public number of any sign. */
+  static Bignum signed(BigInteger value) {
+    Bignum number = of(value.abs());
+    LibcryptoNumbers.BN_set_negative(number.address, value.signum() < 0 ? 1 : 0);
+    return number;
+  }
+
   /** Reads a big-endian secret from the buffer. */
   static Bignum of(SecureBuffer bytes) {
     return of(bytes, 0, bytes.length());
@@ -69,8 +76,14 @@ final class Bignum implements AutoCloseable {
 
   /** Writes the number at the full length of the buffer. */
   void writeTo(SecureBuffer bytes) {
+    writeTo(bytes, 0, bytes.length());
+  }
+
+  /** Writes the number at the full length of a part of the buffer. */
+  void writeTo(SecureBuffer bytes, int offset, int length) {
+    bytes.at(offset + length);
     Libcrypto.check(
-        LibcryptoNumbers.BN_bn2binpad(address, bytes.address(), bytes.length()), "BN_bn2binpad");
+        LibcryptoNumbers.BN_bn2binpad(address, bytes.at(offset), length), "BN_bn2binpad");
   }
 
   /** Returns a public number as exactly {@code length} big-endian bytes. */
@@ -82,7 +95,8 @@ final class Bignum implements AutoCloseable {
 
   /** The value of a public number. */
   BigInteger publicValue() {
-    return new BigInteger(1, publicBytes(Operands.bytes(Math.max(1, bitLength()))));
+    int sign = LibcryptoNumbers.BN_is_negative(address) == 0 ? 1 : -1;
+    return new BigInteger(sign, publicBytes(Operands.bytes(Math.max(1, bitLength()))));
   }
 
   @Override

@@ -77,6 +77,38 @@ final class HeapSecret implements SecretInteger {
     }
   }
 
+  @Override
+  public SecretInteger timesPlus(BigInteger factor, SecretInteger addend, int resultBits) {
+    Operands.checkFactor(factor);
+    byte[] sum = publicSum(factor, addend, BigInteger.ONE).toByteArray();
+    try {
+      return engine.load(sum, resultBits);
+    } finally {
+      Arrays.fill(sum, (byte) 0);
+    }
+  }
+
+  @Override
+  public BigInteger publicSum(BigInteger factor, SecretInteger other, BigInteger otherFactor) {
+    if (!(other instanceof HeapSecret second) || !second.isOf(engine)) {
+      throw Operands.foreign(engine.name());
+    }
+    return times(factor).add(second.times(otherFactor));
+  }
+
+  /** Returns a copy of the secret at its full length, which the caller wipes. */
+  byte[] bytes() {
+    use.readLock().lock();
+    try {
+      if (closed) {
+        throw Operands.closed();
+      }
+      return bytes.clone();
+    } finally {
+      use.readLock().unlock();
+    }
+  }
+
   private BigInteger times(BigInteger other) {
     use.readLock().lock();
     try {

@@ -44,6 +44,10 @@ final class LibcryptoNumbers {
 
   static native int BN_is_zero(long number);
 
+  static native int BN_is_negative(long number);
+
+  static native void BN_set_negative(long number, int negative);
+
   static native long BN_bin2bn(byte[] bytes, int length, long number);
 
   static native long BN_bin2bn(long bytes, int length, long number);

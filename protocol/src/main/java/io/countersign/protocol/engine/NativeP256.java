@@ -36,7 +36,42 @@ final class NativeP256 {
 
   /** Uncompressed {@code scalar * G}: the public point of a secret scalar. */
   byte[] publicPoint(Bignum scalar) {
-    long point = multiple(scalar, 0);
+    return encodeAndFree(multiple(scalar, 0));
+  }
+
+  /** Uncompressed {@code scalar * base}, for a secret scalar whose multiple becomes public. */
+  byte[] publicMultiple(Bignum scalar, byte[] base) {
+    long point = Libcrypto.checked(LibcryptoCurves.EC_POINT_new(group), "EC_POINT_new");
+    try (BignumContext context = BignumContext.secure()) {
+      Libcrypto.check(
+          LibcryptoAgreement.EC_POINT_oct2point(group, point, base, base.length, 0),
+          "EC_POINT_oct2point");
+      Libcrypto.check(
+          LibcryptoCurves.EC_POINT_mul(group, point, 0, point, scalar.address(), context.address()),
+          "EC_POINT_mul");
+    } catch (IllegalStateException failed) {
+      LibcryptoCurves.EC_POINT_clear_free(point);
+      throw failed;
+    }
+    return encodeAndFree(point);
+  }
+
+  /** Returns a secret number modulo q in secure memory; the caller closes it. */
+  Bignum reduced(Bignum number) {
+    Bignum rest = Bignum.secure();
+    try (BignumContext context = BignumContext.secure()) {
+      Libcrypto.check(
+          LibcryptoCurves.BN_nnmod(
+              rest.address(), number.address(), order.address(), context.address()),
+          "BN_nnmod");
+      return rest;
+    } catch (IllegalStateException failed) {
+      rest.close();
+      throw failed;
+    }
+  }
+
+  private byte[] encodeAndFree(long point) {
     try {
       byte[] bytes = new byte[P256.POINT_BYTES];
       Libcrypto.checked(

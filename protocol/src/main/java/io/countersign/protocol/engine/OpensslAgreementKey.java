@@ -9,7 +9,8 @@ final class OpensslAgreementKey extends AgreementKey {
   private final ReadWriteLock use = new ReentrantReadWriteLock();
   private boolean closed;
 
-  private OpensslAgreementKey(Bignum scalar) {
+  /** Copies a scalar in 1..q-1 from secure memory. */
+  OpensslAgreementKey(Bignum scalar) {
     super(IdentityPublicKey.fromPoint(NativeP256.INSTANCE.publicPoint(scalar)));
     key =
         Libcrypto.checked(

@@ -1,5 +1,6 @@
 package io.countersign.protocol.engine;
 
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -58,6 +59,22 @@ final class OpensslDerivedKey extends DerivedKey {
   synchronized Optional<byte[]> opened(byte[] nonce, byte[] associatedData, byte[] sealed) {
     try (NativeGcm gcm = new NativeGcm(key.address(), nonce)) {
       return gcm.openBytes(associatedData, sealed);
+    }
+  }
+
+  /** Like {@link #seal}, for a plaintext in secure memory. */
+  synchronized byte[] sealSecure(byte[] nonce, byte[] associatedData, SecureBuffer plain) {
+    try (NativeGcm gcm = new NativeGcm(key.address(), checked(nonce))) {
+      return gcm.seal(associatedData, plain);
+    }
+  }
+
+  /** Decrypts into a secure buffer of the plaintext's length; returns true if the tag is valid. */
+  synchronized boolean openSecure(
+      byte[] nonce, byte[] associatedData, byte[] sealed, SecureBuffer plain) {
+    byte[] tag = Arrays.copyOfRange(sealed, plain.length(), plain.length() + ShareFile.TAG_BYTES);
+    try (NativeGcm gcm = new NativeGcm(key.address(), checked(nonce))) {
+      return gcm.open(associatedData, sealed, tag, plain);
     }
   }
 

@@ -49,7 +49,11 @@ final class OpensslEngine implements SecretArithmetic {
 
   /** Creates a secret from a secure buffer, which the caller closes. */
   OpensslSecret take(SecureBuffer bytes, int bits) {
-    Bignum number = Bignum.of(bytes);
+    return take(Bignum.of(bytes), bits);
+  }
+
+  /** Creates a secret that owns a number in secure memory. */
+  OpensslSecret take(Bignum number, int bits) {
     if (number.bitLength() > bits) {
       number.close();
       throw Operands.tooLong(bits);

@@ -8,9 +8,9 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * A secret integer in libcrypto's secure memory (I1). Only powers and proof responses leave it.
- * Closing waits for running computations. A secret that is never closed is erased on garbage
- * collection.
+ * A secret integer in libcrypto's secure memory (I1). Only powers, proof responses and remainders
+ * leave it. Closing waits for running computations. A secret that is never closed is erased on
+ * garbage collection.
  */
 final class OpensslSecret implements SecretInteger {
   private static final Cleaner CLEANER = Cleaner.create();
@@ -88,6 +88,43 @@ final class OpensslSecret implements SecretInteger {
     }
   }
 
+  @Override
+  public SecretInteger timesPlus(BigInteger factor, SecretInteger addend, int resultBits) {
+    Operands.checkBits(resultBits);
+    Operands.checkFactor(factor);
+    return engine.take(sum(factor, addend, BigInteger.ONE), resultBits);
+  }
+
+  @Override
+  public BigInteger publicSum(BigInteger factor, SecretInteger other, BigInteger otherFactor) {
+    try (Bignum sum = sum(factor, other, otherFactor)) {
+      return sum.publicValue();
+    }
+  }
+
+  /** Returns {@code a * factor + other * otherFactor} in secure memory; the caller closes it. */
+  private Bignum sum(BigInteger factor, SecretInteger other, BigInteger otherFactor) {
+    if (!(other instanceof OpensslSecret second)) {
+      throw Operands.foreign(engine.name());
+    }
+    Bignum sum = Bignum.secure();
+    try (Bignum term = Bignum.secure();
+        Bignum x = Bignum.signed(factor);
+        Bignum y = Bignum.signed(otherFactor);
+        BignumContext context = BignumContext.secure()) {
+      multiplyInto(sum, x, context);
+      second.multiplyInto(term, y, context);
+      Libcrypto.check(
+          LibcryptoNumbers.BN_add(sum.address(), sum.address(), term.address()), "BN_add");
+      return sum;
+    } catch (IllegalStateException failed) {
+      sum.close();
+      throw failed;
+    } finally {
+      VectorRegisters.overwrite();
+    }
+  }
+
   private void multiplyInto(Bignum product, Bignum other, BignumContext context) {
     use.readLock().lock();
     try {
@@ -149,6 +186,16 @@ final class OpensslSecret implements SecretInteger {
       SecureBuffer bytes = new SecureBuffer(Operands.bytes(bits));
       open().writeTo(bytes);
       return bytes;
+    } finally {
+      use.readLock().unlock();
+    }
+  }
+
+  /** Writes the secret at its full length into a part of a secure buffer. */
+  void writeTo(SecureBuffer bytes, int offset) {
+    use.readLock().lock();
+    try {
+      open().writeTo(bytes, offset, Operands.bytes(bits));
     } finally {
       use.readLock().unlock();
     }

@@ -68,10 +68,25 @@ final class OpensslVaultKey implements VaultKey {
 
   @Override
   public synchronized byte[] seal(ShareLabel label, byte[] share) {
-    byte[] plain = label.fixedLength(share);
+    try (SecureBuffer secret = SecureBuffer.wiping(label.fixedLength(share))) {
+      return sealed(label, secret);
+    }
+  }
+
+  @Override
+  public synchronized byte[] seal(ShareLabel label, SecretInteger share) {
+    if (!(share instanceof OpensslSecret secure)) {
+      throw Operands.foreign(engine.name());
+    }
+    Operands.checkSameBits(share, label.bits());
+    try (SecureBuffer secret = secure.bytes()) {
+      return sealed(label, secret);
+    }
+  }
+
+  private byte[] sealed(ShareLabel label, SecureBuffer secret) {
     ShareFile file = ShareFile.fresh(header, label);
-    try (SecureBuffer secret = SecureBuffer.wiping(plain);
-        NativeGcm gcm = new NativeGcm(key(), file.nonce())) {
+    try (NativeGcm gcm = new NativeGcm(key(), file.nonce())) {
       return file.with(gcm.seal(file.associatedData(), secret));
     }
   }

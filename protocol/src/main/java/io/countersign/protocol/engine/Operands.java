@@ -1,6 +1,7 @@
 package io.countersign.protocol.engine;
 
 import io.countersign.protocol.thresholdrsa.Jacobi;
+import io.countersign.protocol.thresholdrsa.SecretInteger;
 import java.math.BigInteger;
 import java.util.Arrays;
 
@@ -61,6 +62,19 @@ final class Operands {
     if (bits < 1 || bits > SECRET_BITS_MAX) {
       throw new IllegalArgumentException(
           "a secret's bound must be in 1.." + SECRET_BITS_MAX + " bits, got " + bits);
+    }
+  }
+
+  static void checkSameBits(SecretInteger secret, int bits) {
+    if (secret.bits() != bits) {
+      throw new IllegalArgumentException(
+          "need a secret with a bound of " + bits + " bits, got " + secret.bits());
+    }
+  }
+
+  static void checkFactor(BigInteger factor) {
+    if (factor.signum() < 0) {
+      throw new IllegalArgumentException("a secret's factor must not be negative");
     }
   }
 

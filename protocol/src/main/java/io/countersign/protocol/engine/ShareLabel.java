@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
  *
  * @param keyId the id of the key's public data, 64 lower-case hex digits
  * @param deviceSerial the serial of the device's identity key, 32 lower-case hex digits
- * @param family {@code add}, {@code mult}, {@code poly} or {@code plain}
+ * @param family {@code add}, {@code mult}, {@code poly}, {@code polyz} or {@code plain}
  * @param row the row of the perfect hash family, from 0; 0 for a polynomial
  * @param bits the public bound on the share's length ({@code shareBits}), 1..65536
  */

@@ -1,6 +1,7 @@
 package io.countersign.protocol.engine;
 
 import io.countersign.protocol.thresholdrsa.SecretInteger;
+import java.util.Arrays;
 
 /**
  * The key that encrypts a device's share files (I1). It is derived once from the passphrase, so
@@ -22,6 +23,23 @@ public sealed interface VaultKey extends AutoCloseable permits OpensslVaultKey, 
    * @throws IllegalStateException if this key was closed
    */
   byte[] seal(ShareLabel label, byte[] share);
+
+  /**
+   * Encrypts a share that is inside this vault's engine. With the openssl engine it does not pass
+   * through the heap.
+   *
+   * @throws IllegalArgumentException if the share's bound is not {@code label.bits()}
+   * @throws IllegalStateException if this key or the share was closed
+   */
+  default byte[] seal(ShareLabel label, SecretInteger share) {
+    Operands.checkSameBits(share, label.bits());
+    byte[] bytes = SecretSealing.onHeap(share);
+    try {
+      return seal(label, bytes);
+    } finally {
+      Arrays.fill(bytes, (byte) 0);
+    }
+  }
 
   /**
    * Decrypts a share file straight into the engine.

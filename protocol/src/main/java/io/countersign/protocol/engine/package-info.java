@@ -9,6 +9,7 @@
  *   <li>Shares at rest: {@link ShareSealing}, {@link VaultKey}, {@code ShareFile}.
  *   <li>Identity signatures: {@link IdentitySigner}, {@link IdentityVerifier}.
  *   <li>Encryption between parties: {@link AgreementKey}, {@link SessionKey}, {@link DerivedKey}.
+ *   <li>Sub-shares of a resharing: {@link SubShareChannel}, {@link SubShareKey}.
  *   <li>Generating keys: {@link P256Keys}, {@link RsaKeys}, {@link MixedRandom}.
  *   <li>Reading secrets without leaving copies: {@link SecretFile}, {@link Passphrase}.
  *   <li>Precomputation: {@code Montgomery}, {@code FixedBases}, {@code PublicComb}, {@code

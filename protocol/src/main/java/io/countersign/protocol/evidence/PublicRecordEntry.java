@@ -17,10 +17,10 @@ import java.util.Optional;
  * The JSON form of a {@link PublicRecord}: numbers in hex, with group elements padded to the
  * modulus length. It has no id; the reader computes that.
  *
- * @param family {@code add}, {@code mult}, {@code plain} or {@code poly}
+ * @param family {@code add}, {@code mult}, {@code plain}, {@code poly} or {@code polyz}
  * @param modulus N, big-endian hex
- * @param values verification values: a list of t per row, or one list of n for {@code poly}
- * @param rows of the perfect hash family, one hex digit per device; none for {@code poly}
+ * @param values verification values: a list of t per row, or one list of n for a polynomial
+ * @param rows of the perfect hash family, one hex digit per device; none for a polynomial
  * @param pub public remainders, signed hex
  * @param chain for {@code mult}, t steps {@code [V, c || z]} per row; otherwise empty
  */
@@ -40,7 +40,11 @@ public record PublicRecordEntry(
     List<String> rows,
     List<String> pub,
     List<List<List<String>>> chain) {
-  private static final int SMALL_DIGITS = 1_024;
+  /** Enough for 255 factorial. */
+  private static final int DELTA_DIGITS = 1_024;
+
+  /** Enough for sigma and the remainders of the longest shares, with a sign. */
+  private static final int REMAINDER_DIGITS = 10_000;
 
   public static PublicRecordEntry of(PublicRecord record) {
     int k = record.modulusOctets();
@@ -102,14 +106,14 @@ public record PublicRecordEntry(
         publicExponent,
         threshold,
         epoch,
-        small(sigma),
-        small(delta),
+        bounded(sigma, REMAINDER_DIGITS),
+        bounded(delta, DELTA_DIGITS),
         shareBits,
         dBits,
         number(v),
         values.stream().map(row -> row.stream().map(PublicRecordEntry::number).toList()).toList(),
         PerfectHashFamily.parse(sharing, threshold, rows),
-        pub.stream().map(PublicRecordEntry::small).toList(),
+        pub.stream().map(hex -> bounded(hex, REMAINDER_DIGITS)).toList(),
         dealChain);
   }
 
@@ -148,14 +152,11 @@ public record PublicRecordEntry(
     return step.get(index);
   }
 
-  /**
-   * Parses a number of bounded length, enough for 255 factorial. Java needs seconds for very long
-   * ones.
-   */
-  private static BigInteger small(String hex) {
-    if (hex.length() > SMALL_DIGITS) {
+  /** Parses a number of bounded length. Java needs seconds for very long ones. */
+  private static BigInteger bounded(String hex, int digits) {
+    if (hex.length() > digits) {
       throw new EvidenceException(
-          "ring-record", "a number has " + hex.length() + " digits, at most " + SMALL_DIGITS);
+          "ring-record", "a number has " + hex.length() + " digits, at most " + digits);
     }
     return new BigInteger(hex, 16);
   }

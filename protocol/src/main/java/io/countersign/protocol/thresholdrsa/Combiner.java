@@ -60,7 +60,8 @@ public final class Combiner {
       return new BadPartials(outside);
     }
     Interpolation weights = Interpolation.of(record, header.signers());
-    return signature(product(partials, weights), em, RsaRoot.of(exponent(), weights.epsilon()))
+    BigInteger w = withRemainder(product(partials, weights), header, em, weights);
+    return signature(w, em, RsaRoot.of(exponent(), weights.epsilon()))
         .<CombineResult>map(Combined::new)
         .orElseGet(NeedsProofs::new);
   }
@@ -130,7 +131,7 @@ public final class Combiner {
     return chain(header, em, hops).blame();
   }
 
-  /** Returns W, the product of the weighted partial signatures in the group. */
+  /** Returns the product of the weighted partial signatures, which is W for a dealt key. */
   BigInteger product(Collection<PartialSignature> partials, Interpolation weights) {
     return group.product(
         partials.stream()
@@ -138,6 +139,17 @@ public final class Combiner {
             .map(PartialSignature::y)
             .toList(),
         weights.weights());
+  }
+
+  /** Multiplies by the term of the public remainder, which a resharing leaves in every row. */
+  private BigInteger withRemainder(
+      BigInteger product, SessionHeader header, EncodedMessage em, Interpolation weights) {
+    BigInteger pub = record.pub().get(record.phf().index(header.row()));
+    if (pub.signum() == 0) {
+      return product;
+    }
+    BigInteger exponent = pub.multiply(record.delta().pow(2)).divide(weights.common());
+    return group.multiply(product, group.pow(group.square(em.x()), exponent));
   }
 
   /** Derives the RSA signature from W and returns it only if it verifies (I4). */

@@ -44,12 +44,12 @@ public final class Dealer {
    * Primes can be dealt only once, because the lower of two thresholds would be the effective one.
    *
    * @param families any of {@code add}, {@code mult} and {@code poly}
-   * @throws IllegalArgumentException if families is empty or contains {@code plain}, or e has no
+   * @throws IllegalArgumentException if families is empty or contains another one, or e has no
    *     inverse
    * @throws IllegalStateException if these primes were dealt before
    */
   public Dealing deal(SafePrimes primes, Threshold threshold, Set<Family> families) {
-    if (families.isEmpty() || families.contains(Family.PLAIN)) {
+    if (families.isEmpty() || families.contains(Family.PLAIN) || families.contains(Family.POLYZ)) {
       throw new IllegalArgumentException("need families add, mult or poly, got " + families);
     }
     primes.take();

@@ -21,7 +21,12 @@ public enum Family {
    * Points of one polynomial (Shoup 2000), for parallel mode. Each device holds one share, however
    * many devices there are. Needs safe primes.
    */
-  POLY("poly", SigningMode.PARALLEL, true);
+  POLY("poly", SigningMode.PARALLEL, true),
+  /**
+   * Points of one polynomial over the integers, with a public remainder, for parallel mode. A
+   * resharing produces it; the dealer does not.
+   */
+  POLYZ("polyz", SigningMode.PARALLEL, true);
 
   /** Above this many shares per device, a new key uses a polynomial instead. */
   private static final int ROWS_MAX = 64;
@@ -49,6 +54,11 @@ public enum Family {
     return label;
   }
 
+  /** Returns true if each device holds one point of a polynomial, not one share per row. */
+  public boolean isPolynomial() {
+    return this == POLY || this == POLYZ;
+  }
+
   /** Returns the signing mode that these shares support. */
   public SigningMode mode() {
     return mode;
@@ -74,6 +84,6 @@ public enum Family {
       }
     }
     throw new IllegalArgumentException(
-        "unknown family " + label + ", need mult, add, plain or poly");
+        "unknown family " + label + ", need mult, add, plain, poly or polyz");
   }
 }

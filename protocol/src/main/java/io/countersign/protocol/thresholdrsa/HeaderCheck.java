@@ -25,8 +25,7 @@ final class HeaderCheck {
       throw new CheckFailed(
           "header:mode", header.mode().label() + " does not fit family " + record.family().label());
     }
-    checkSigners(header.signers());
-    checkRow(header.row(), header.signers());
+    checkSigners(header.signers(), header.row());
   }
 
   /** Like {@link #check}, and also requires the device to be one of the signers. */
@@ -53,6 +52,12 @@ final class HeaderCheck {
               .formatted(
                   header.alg().label(), header.dochash(), em.algorithm().label(), em.dochash()));
     }
+  }
+
+  /** Requires t devices and a row that separates them. */
+  void checkSigners(List<Integer> signers, int row) {
+    checkSigners(signers);
+    checkRow(row, signers);
   }
 
   /** Requires exactly t indices from 1 to n in strictly ascending order. */

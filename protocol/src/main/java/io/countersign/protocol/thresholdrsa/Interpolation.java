@@ -29,7 +29,7 @@ record Interpolation(List<BigInteger> weights, BigInteger common, BigInteger eps
    * @param signers device indices in ascending order
    */
   static Interpolation of(PublicRecord record, List<Integer> signers) {
-    if (record.family() != Family.POLY) {
+    if (!record.family().isPolynomial()) {
       List<BigInteger> ones = signers.stream().map(device -> BigInteger.ONE).toList();
       return new Interpolation(ones, BigInteger.ONE, record.sigma());
     }
@@ -57,8 +57,20 @@ record Interpolation(List<BigInteger> weights, BigInteger common, BigInteger eps
     return delta;
   }
 
+  /** Returns the n of a key with {@code delta = n!}, or 0 if there is none. */
+  static int devicesOf(BigInteger delta) {
+    BigInteger factorial = BigInteger.ONE;
+    for (int n = 2; n <= Threshold.DEVICES_MAX; n++) {
+      factorial = factorial.multiply(BigInteger.valueOf(n));
+      if (factorial.equals(delta)) {
+        return n;
+      }
+    }
+    return 0;
+  }
+
   /** Returns one device's L_i. Multiplying before dividing keeps the division exact. */
-  private static BigInteger lagrange(BigInteger delta, List<Integer> signers, int device) {
+  static BigInteger lagrange(BigInteger delta, List<Integer> signers, int device) {
     BigInteger numerator = delta;
     BigInteger denominator = BigInteger.ONE;
     for (int other : signers) {

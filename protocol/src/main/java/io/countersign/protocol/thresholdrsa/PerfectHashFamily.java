@@ -49,7 +49,7 @@ public sealed class PerfectHashFamily permits TrivialHashFamily {
    * @throws CheckFailed {@code phf} if none is built in for so many devices
    */
   public static PerfectHashFamily of(Family family, Threshold threshold) {
-    return family == Family.POLY ? new TrivialHashFamily(threshold) : of(threshold);
+    return family.isPolynomial() ? new TrivialHashFamily(threshold) : of(threshold);
   }
 
   /**
@@ -59,7 +59,7 @@ public sealed class PerfectHashFamily permits TrivialHashFamily {
    * @throws CheckFailed {@code phf} as {@link #parse(Threshold, List)}
    */
   public static PerfectHashFamily parse(Family family, Threshold threshold, List<String> rows) {
-    if (family != Family.POLY) {
+    if (!family.isPolynomial()) {
       return parse(threshold, rows);
     }
     if (!rows.isEmpty()) {

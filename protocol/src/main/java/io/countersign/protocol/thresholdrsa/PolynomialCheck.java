@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Checks that the shares of a {@code poly} key lie on one polynomial of degree t - 1 whose value at
- * 0 is d. It uses only the public verification values.
+ * Checks that the shares of a key lie on one polynomial of degree t - 1 whose value at 0, plus the
+ * public remainder, is the shared exponent. It uses only the public verification values.
  *
  * <p>Instead of one Lagrange equation for each device beyond the t-th, it requires every t-th
  * finite difference to be 0. That is equivalent, since every prime factor of m exceeds n, and needs
@@ -50,10 +50,13 @@ final class PolynomialCheck {
     return over.subList(0, left).equals(under.subList(0, left));
   }
 
-  /** Checks {@code v^(e f(0)) = v}, using {@code f(0) = sum_{k=1..t} (-1)^(k+1) C(t,k) f(k)}. */
+  /**
+   * Checks {@code v^(e (pub + f(0))) = v^sigma}, using {@code f(0) = sum_{k=1..t} (-1)^(k+1) C(t,k)
+   * f(k)}.
+   */
   private static boolean endsAtD(PublicRecord record, List<BigInteger> values, ValueGroup group) {
     int t = record.threshold().t();
-    BigInteger over = BigInteger.ONE;
+    BigInteger over = group.pow(record.v(), record.pub().get(0));
     BigInteger under = BigInteger.ONE;
     BigInteger binomial = BigInteger.ONE;
     for (int k = 1; k <= t; k++) {
@@ -66,6 +69,7 @@ final class PolynomialCheck {
       }
     }
     BigInteger e = BigInteger.valueOf(record.publicExponent());
-    return group.pow(over, e).equals(group.multiply(group.pow(under, e), record.v()));
+    BigInteger end = group.pow(record.v(), record.sigma());
+    return group.pow(over, e).equals(group.multiply(group.pow(under, e), end));
   }
 }

@@ -38,7 +38,7 @@ public final class PublicRecord {
    * @param threshold t of n
    * @param epoch 0 for a newly dealt key
    * @param sigma the shared exponent D satisfies {@code e D = sigma mod m}; 1 at epoch 0
-   * @param delta n! for a polynomial, else 1
+   * @param delta for a polynomial, the factorial of the most devices that it can serve; else 1
    * @param shareBits upper bound on a share's length
    * @param dBits upper bound on the length of D
    * @param v the verification base
@@ -114,7 +114,7 @@ public final class PublicRecord {
     return sigma;
   }
 
-  /** Delta: n! for a polynomial, else 1. */
+  /** Delta: for a polynomial, the factorial of the most devices that it can serve; else 1. */
   public BigInteger delta() {
     return delta;
   }
@@ -173,7 +173,7 @@ public final class PublicRecord {
     for (List<BigInteger> row : verificationValues) {
       Enc colours = new Enc();
       row.forEach(value -> colours.element(value, k));
-      if (family == Family.POLY) {
+      if (family.isPolynomial()) {
         values = colours; // VK = Enc(v_1, ..., v_n).
       } else {
         values.nested(colours);
@@ -297,7 +297,7 @@ public final class PublicRecord {
    */
   BigInteger base(EncodedMessage em, ValueGroup group) {
     BigInteger u = group.square(em.x());
-    return family == Family.POLY ? group.pow(u, delta) : u;
+    return family.isPolynomial() ? group.pow(u, delta) : u;
   }
 
   /** Returns the group in which this key's devices compute. */

@@ -60,20 +60,7 @@ final class RecordCheck {
     require(
         record.family() == Family.PLAIN || (record.modulus().intValue() & 3) == 1,
         "N is not 1 mod 4");
-    require(record.epoch() == 0, "epoch is " + record.epoch() + ", only epoch 0 is known");
-    require(record.sigma().equals(BigInteger.ONE), "sigma is not 1");
-    boolean isPolynomial = record.family() == Family.POLY;
-    BigInteger delta = isPolynomial ? Interpolation.delta(record.threshold().n()) : BigInteger.ONE;
-    require(record.delta().equals(delta), "delta is not " + (isPolynomial ? "n!" : "1"));
-    BigInteger e = BigInteger.valueOf(record.publicExponent());
-    require(delta.shiftLeft(1).gcd(e).equals(BigInteger.ONE), "e has a factor up to n");
-    require(
-        record.pub().stream().allMatch(pub -> pub.signum() == 0), "a public remainder is not 0");
-    int bits = record.modulusBits();
-    require(record.shareBits() == bits, "shareBits is " + record.shareBits() + ", need " + bits);
-    require(
-        record.dBits() == bits + D_SURPLUS_BITS,
-        "dBits is " + record.dBits() + ", need " + (bits + D_SURPLUS_BITS));
+    constants(record);
     require(
         record.v().equals(VerificationBase.derive(group, record.publicExponent())),
         "v is not the value derived from N and e");
@@ -84,18 +71,92 @@ final class RecordCheck {
     switch (record.family()) {
       case ADD, PLAIN -> checkSums(record, group);
       case MULT -> checkChain(record, group);
-      case POLY -> PolynomialCheck.check(record, group);
+      case POLY, POLYZ -> PolynomialCheck.check(record, group);
     }
   }
 
-  /**
-   * Checks {@code (prod_c v_{j,c})^e = v} for every additive row; pub = 0 and sigma = 1 at epoch 0.
-   */
+  /** Checks epoch, sigma, Delta, the lengths and the bounds of the public remainders. */
+  static void constants(PublicRecord record) {
+    boolean reshared = record.epoch() > 0;
+    require(record.epoch() >= 0, "epoch is " + record.epoch());
+    switch (record.family()) {
+      case MULT, POLY -> {
+        require(!reshared, "epoch is " + record.epoch() + ", this family has only epoch 0");
+        dealtConstants(record);
+      }
+      case ADD, PLAIN -> dealtConstants(record);
+      case POLYZ -> polynomialConstants(record);
+    }
+    BigInteger e = BigInteger.valueOf(record.publicExponent());
+    require(record.delta().shiftLeft(1).gcd(e).equals(BigInteger.ONE), "e has a factor up to n");
+    require(record.sigma().gcd(e).equals(BigInteger.ONE), "e and sigma have a common factor");
+    if (reshared || record.family() == Family.POLYZ) {
+      int bits = ReshareSizes.pubBits(record.shareBits(), record.delta());
+      require(
+          record.pub().stream().allMatch(pub -> pub.bitLength() <= bits),
+          "a public remainder exceeds " + bits + " bits");
+    } else {
+      require(
+          record.pub().stream().allMatch(pub -> pub.signum() == 0), "a public remainder is not 0");
+    }
+  }
+
+  /** Checks the dealer's constants, of which an additive resharing changes only shareBits. */
+  private static void dealtConstants(PublicRecord record) {
+    require(record.sigma().equals(BigInteger.ONE), "sigma is not 1");
+    boolean isPolynomial = record.family().isPolynomial();
+    BigInteger delta = isPolynomial ? Interpolation.delta(record.threshold().n()) : BigInteger.ONE;
+    require(record.delta().equals(delta), "delta is not " + (isPolynomial ? "n!" : "1"));
+    int bits = record.modulusBits();
+    int dBits = bits + D_SURPLUS_BITS;
+    requireBits("dBits", record.dBits(), dBits, dBits);
+    if (record.epoch() == 0) {
+      requireBits("shareBits", record.shareBits(), bits, bits);
+    } else {
+      // A share is the sum of the parts of 2 to 16 sources.
+      int part = dBits + ReshareSizes.HIDING_BITS;
+      int sources = ReshareSizes.bits(PerfectHashFamily.DEVICES_MAX);
+      requireBits("shareBits", record.shareBits(), part + 2, part + sources);
+    }
+  }
+
+  private static void polynomialConstants(PublicRecord record) {
+    int devicesMax = Interpolation.devicesOf(record.delta());
+    require(devicesMax >= record.threshold().n(), "delta is not the factorial of n or more");
+    BigInteger cube = record.delta().pow(3);
+    BigInteger sigma = record.sigma();
+    require(
+        record.epoch() == 0
+            ? sigma.equals(cube)
+            : sigma.signum() > 0 && sigma.mod(cube).signum() == 0,
+        "sigma does not fit delta");
+    int least = record.modulusBits() + sigma.bitLength();
+    int dBits = record.dBits();
+    requireBits("dBits", dBits, least, record.epoch() == 0 ? least : ReshareSizes.SHARE_BITS_MAX);
+    int t = record.threshold().t();
+    int most =
+        ReshareSizes.polynomial(BigInteger.ONE, dBits, devicesMax, t, devicesMax).shareBits();
+    requireBits(
+        "shareBits",
+        record.shareBits(),
+        ReshareSizes.polynomial(BigInteger.ONE, dBits, devicesMax, t, t).shareBits(),
+        Math.min(most, ReshareSizes.SHARE_BITS_MAX));
+  }
+
+  private static void requireBits(String name, int bits, int least, int most) {
+    require(
+        bits >= least && bits <= most,
+        name + " is " + bits + ", need " + least + (least == most ? "" : " to " + most));
+  }
+
+  /** Checks {@code (v^pub_j prod_c v_{j,c})^e = v} for every additive row. */
   private static void checkSums(PublicRecord record, ValueGroup group) {
     requireNoChain(record);
     BigInteger e = BigInteger.valueOf(record.publicExponent());
-    for (List<BigInteger> row : record.verificationValues()) {
-      BigInteger product = row.stream().reduce(BigInteger.ONE, group::multiply);
+    for (int row = 0; row < record.pub().size(); row++) {
+      BigInteger remainder = group.pow(record.v(), record.pub().get(row));
+      BigInteger product =
+          record.verificationValues().get(row).stream().reduce(remainder, group::multiply);
       require(group.pow(product, e).equals(record.v()), "the shares of a row do not add up to d");
     }
   }

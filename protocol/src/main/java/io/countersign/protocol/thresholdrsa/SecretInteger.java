@@ -47,6 +47,33 @@ public interface SecretInteger extends AutoCloseable {
   SecretInteger blend(SecretInteger factor, SecretInteger addend);
 
   /**
+   * Returns {@code a * factor + addend} over the integers, where a is this secret.
+   *
+   * @param factor public and not negative
+   * @param bits the bound of the result
+   * @return a secret of the same engine, for the caller to close
+   * @throws IllegalArgumentException if the result exceeds its bound, or the addend belongs to
+   *     another engine
+   * @throws UnsupportedOperationException if the engine cannot reshare
+   */
+  default SecretInteger timesPlus(BigInteger factor, SecretInteger addend, int bits) {
+    throw new UnsupportedOperationException("this engine cannot reshare");
+  }
+
+  /**
+   * Reveals {@code a * factor + other * otherFactor} over the integers, where a is this secret. The
+   * other secret must be random, long enough to hide what has to stay secret, and used only once.
+   *
+   * @param factor public, of any sign
+   * @param otherFactor public, of any sign
+   * @throws IllegalArgumentException if the other secret belongs to another engine
+   * @throws UnsupportedOperationException if the engine cannot reshare
+   */
+  default BigInteger publicSum(BigInteger factor, SecretInteger other, BigInteger otherFactor) {
+    throw new UnsupportedOperationException("this engine cannot reshare");
+  }
+
+  /**
    * Returns a proof's response {@code z = nonce + c * a} over the integers, where a is this secret.
    *
    * @param c the public challenge, {@code 0 <= c < 2^256}

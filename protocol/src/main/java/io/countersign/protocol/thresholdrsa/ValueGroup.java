@@ -27,7 +27,7 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
   /** The group that a family computes in. */
   static ValueGroup of(Family family, BigInteger modulus, ModularPower power) {
     return switch (family) {
-      case ADD, MULT, POLY -> new SignedQuadraticResidues(modulus, power);
+      case ADD, MULT, POLY, POLYZ -> new SignedQuadraticResidues(modulus, power);
       case PLAIN -> new UnitsModuloN(modulus, power);
     };
   }

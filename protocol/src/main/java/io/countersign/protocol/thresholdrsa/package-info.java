@@ -13,6 +13,9 @@
  *       NoncePool}, {@link Blame}.
  *   <li>Dealing: {@link Dealer} splits {@link SafePrimes} or an {@link ImportedKey} by {@link
  *       Family} and {@link PerfectHashFamily}.
+ *   <li>Resharing: {@link ResharePlan} fixes a run, {@link Resharing} computes it with {@link
+ *       SubShares} and {@link ReshareDealing}, and {@link TrialSignature} tests family {@code
+ *       plain}.
  *   <li>Public key data: {@link PublicRecord}, verified by {@code RecordCheck}, {@code
  *       PolynomialCheck} and {@link DealChain}.
  *   <li>Standard RSA: {@link SignatureAlgorithm}, {@code Emsa}, {@link SignatureVerifier}.
