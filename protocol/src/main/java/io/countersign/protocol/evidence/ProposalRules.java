@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,7 +38,13 @@ final class ProposalRules {
     require(alike.isEmpty(), alike.orElse(""));
     next.parties.values().forEach(party -> checkAddress(before, next, party));
     checkCardModels(before, next);
-    next.configuration().keyRecords().forEach(key -> checkNobodySignsAlone(before, next, key));
+    checkDeviceModels(before, next);
+    Configuration content = next.configuration();
+    content.keyRecords().forEach(key -> checkNobodySignsAlone(before, content, key));
+    for (Custody.Reshare order : OrderRules.added(before, next)) {
+      Configuration projected = OrderRules.projected(next, List.of(order));
+      checkNobodySignsAlone(before, projected, projected.key(order.key()).orElseThrow());
+    }
   }
 
   private static List<String> names(RingView view) {
@@ -87,20 +94,7 @@ final class ProposalRules {
     if (next.policy.manufacturers().stream().allMatch(maker -> maker.cards().isEmpty())) {
       return;
     }
-    List<ManufacturerChain.Maker> makers =
-        next.policy.manufacturers().stream()
-            .map(
-                m ->
-                    new ManufacturerChain.Maker(
-                        m.name(),
-                        m.certificate(),
-                        m.cards().stream().map(AccessPolicy.Model::name).toList()))
-            .toList();
-    ManufacturerChain chains =
-        new ManufacturerChain(
-            "ring-record:manufacturer",
-            makers,
-            Instant.ofEpochSecond(Math.min(next.record.issued(), SigningRequest.LAST_SECOND)));
+    ManufacturerChain chains = chains(next, AccessPolicy.Manufacturer::cards);
     next.enrolments.forEach(
         (name, card) -> {
           if (!card.equals(before.enrolments.get(name))) {
@@ -109,6 +103,52 @@ final class ProposalRules {
             requireOwnUnit(next, name, chains.verify(name, key, enrolment.chain()).keyHash());
           }
         });
+  }
+
+  /** Requires an approved model for each new device, and one device for each unit. */
+  private static void checkDeviceModels(RingView before, RingView next) {
+    if (next.policy.manufacturers().stream().allMatch(maker -> maker.devices().isEmpty())) {
+      return;
+    }
+    ManufacturerChain chains = chains(next, AccessPolicy.Manufacturer::devices);
+    List<Custody.Origin> origins = next.policy.custody().origins();
+    for (Ring.Party device : next.parties.values()) {
+      String name = device.name();
+      if (device.role() != Role.DEVICE || before.parties.containsKey(name)) {
+        continue;
+      }
+      List<String> chain =
+          origins.stream()
+              .filter(origin -> origin.device().equals(name))
+              .flatMap(origin -> origin.chain().stream())
+              .toList();
+      Octets unit = chains.verify(name, Octets.of(device.identity().spki()), chain).keyHash();
+      for (Custody.Origin other : origins) {
+        if (!other.device().equals(name)
+            && !next.revokes(other.device())
+            && ManufacturerChain.claims(other.chain(), unit)) {
+          throw new EvidenceException(
+              "ring-record:manufacturer", other.device() + " and " + name + " are the same unit");
+        }
+      }
+    }
+  }
+
+  private static ManufacturerChain chains(
+      RingView next, Function<AccessPolicy.Manufacturer, List<AccessPolicy.Model>> models) {
+    List<ManufacturerChain.Maker> makers =
+        next.policy.manufacturers().stream()
+            .map(
+                m ->
+                    new ManufacturerChain.Maker(
+                        m.name(),
+                        m.certificate(),
+                        models.apply(m).stream().map(AccessPolicy.Model::name).toList()))
+            .toList();
+    return new ManufacturerChain(
+        "ring-record:manufacturer",
+        makers,
+        Instant.ofEpochSecond(Math.min(next.record.issued(), SigningRequest.LAST_SECOND)));
   }
 
   private static void requireOwnUnit(RingView ring, String name, Octets unit) {
@@ -125,8 +165,8 @@ final class ProposalRules {
   }
 
   /** A key that one holder could use already is exempt, and so is a new key in such a ring. */
-  private static void checkNobodySignsAlone(RingView before, RingView next, KeyRecord key) {
-    Optional<String> sole = SmallestSets.soleHolder(next.configuration(), key);
+  private static void checkNobodySignsAlone(RingView before, Configuration next, KeyRecord key) {
+    Optional<String> sole = SmallestSets.soleHolder(next, key);
     KeyRecord was = before.keys.getOrDefault(key.name(), before.swa()).record();
     require(
         sole.isEmpty() || SmallestSets.soleHolder(before.configuration(), was).isPresent(),

@@ -36,6 +36,21 @@ final class QuorumRules {
     requireAdministrable(content);
   }
 
+  /** Checks the configuration that the commit of a key's order would give. */
+  static void checkProjected(Configuration content, String name, boolean ownerConsent) {
+    KeyRecord key = content.key(name).orElseThrow();
+    Roster roster = Roster.of(content);
+    List<RingRecord.AgentEntry> able = roster.able(name);
+    roster.devices(key).forEach(device -> requireQuorum(content, key, device, able));
+    require(!ownerConsent || roster.canConsent(key), cannotConsent(name));
+    requireAdministrable(content);
+  }
+
+  private static String cannotConsent(String key) {
+    return "key %s could never consent to another change: it needs people, or machines whose rules name the purpose admin"
+        .formatted(key);
+  }
+
   private static void checkKey(RingView before, RingView next, KeyRecord key) {
     String name = key.name();
     Configuration was = before.configuration();
@@ -55,8 +70,7 @@ final class QuorumRules {
     boolean wasUnable = before.settings(name).ownerConsent() && !last.canConsent(key);
     require(
         isNew || wasUnable || !next.settings(name).ownerConsent() || roster.canConsent(key),
-        "key %s could never consent to another change: it needs people, or machines whose rules name the purpose admin"
-            .formatted(name));
+        cannotConsent(name));
   }
 
   private static void requireQuorum(

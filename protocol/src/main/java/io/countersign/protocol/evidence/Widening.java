@@ -1,6 +1,9 @@
 package io.countersign.protocol.evidence;
 
+import java.util.function.Function;
+import io.countersign.protocol.evidence.internal.CustodyEffects;
 import io.countersign.protocol.evidence.internal.LimitTerms;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.evidence.internal.Roster;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,20 +33,24 @@ final class Widening {
   /** Returns one clause for each way, or nothing if access stays or narrows. */
   static List<String> of(RingView before, Configuration after, KeyRecord key) {
     Widening widening = new Widening(before, after, key);
-    widening.approvers();
+    widening.approvers(content -> Roster.of(content).entitled(key.name()));
+    widening.approvers(content -> CustodyEffects.approvers(content, key.name()));
     widening.requesters();
     widening.quorums();
     widening.settings();
     widening.classes();
+    widening.resharing();
+    widening.storage();
+    widening.copies();
     widening.reasons.addAll(
         LimitTerms.relaxed(before.policy.limits(key.name()), after.policy().limits(key.name())));
     return widening.reasons.stream().distinct().toList();
   }
 
-  private void approvers() {
+  private void approvers(Function<Configuration, List<RingRecord.AgentEntry>> entitled) {
     Set<List<String>> known = new HashSet<>();
-    Roster.of(before).entitled(key).forEach(agent -> known.add(card(agent)));
-    for (RingRecord.AgentEntry agent : Roster.of(after).entitled(key)) {
+    entitled.apply(before).forEach(agent -> known.add(card(agent)));
+    for (RingRecord.AgentEntry agent : entitled.apply(after)) {
       if (known.contains(card(agent))) {
         noteIf(hasWiderRules(agent.name()), "the machine " + agent.name() + " gets other rules");
       } else {
@@ -145,6 +152,51 @@ final class Widening {
       noteIf(
           is.keys().contains(key) && !known,
           "%d people of %s manage the class %s".formatted(is.quorum(), is.device(), is.name()));
+    }
+  }
+
+  /** A restored device cannot sign a consent, so the plain refresh that goes with it needs none. */
+  private void resharing() {
+    Custody was = before.policy().custody();
+    Custody is = after.policy().custody();
+    Custody.Reshare order = is.reshare(key).orElse(null);
+    if (order == null || was.reshares().contains(order)) {
+      return;
+    }
+    boolean afterRestore =
+        is.restores().size() > was.restores().size()
+            && order.threshold() == record.threshold()
+            && order.devices().equals(ReshareOrder.holders(after, record));
+    noteIf(
+        !afterRestore,
+        "the key is reshared, for any %d of %s"
+            .formatted(
+                order.threshold(),
+                String.join(", ", order.devices().stream().map(Custody.Holder::device).toList())));
+  }
+
+  private void storage() {
+    Custody.Storage was = before.policy().custody().storage(key);
+    Custody.Storage is = after.policy().custody().storage(key);
+    noteIf(
+        Custody.Storage.MODES.indexOf(is.unlock()) < Custody.Storage.MODES.indexOf(was.unlock()),
+        "its shares are unlocked by %s instead of %s".formatted(is.unlock(), was.unlock()));
+    noteIf(is.refreshEvery() != was.refreshEvery(), "its refresh schedule changes");
+  }
+
+  /** A copy gives its custodians a share, a machine's card, or a requester's identity. */
+  private void copies() {
+    Set<String> parties = new HashSet<>(record.quorums().keySet());
+    for (RingRecord.AgentEntry agent : CustodyEffects.approvers(after, key)) {
+      parties.add(agent.device());
+      parties.add(agent.node());
+    }
+    Roster.of(after).requesters(key).forEach(party -> parties.add(party.name()));
+    for (Custody.Copy copy : after.policy().custody().copies()) {
+      noteIf(
+          (parties.contains(copy.party()) || isNamedByRule(copy.party()))
+              && !before.policy().custody().copies().contains(copy),
+          "custodians get a %s of %s".formatted(copy.kind(), copy.party()));
     }
   }
 

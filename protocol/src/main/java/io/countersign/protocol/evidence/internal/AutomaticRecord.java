@@ -94,7 +94,8 @@ public final class AutomaticRecord {
     String serial = ring.party(coordinator).orElseThrow().serial();
     Configuration next = ring.configuration();
     for (Commit commit : commits) {
-      next = CustodyEffects.committed(next, commit.order(), entry(commit, serial, identity));
+      next =
+          CustodyEffects.committed(next, commit.order().target(), entry(commit, serial, identity));
     }
     for (String device : departures) {
       next = CustodyEffects.departed(next, device);
@@ -186,7 +187,7 @@ public final class AutomaticRecord {
       RingRecord.KeyEntry entry = next.record().keys().get(i);
       if (KeyEpochs.isLater(last.get(i), entry)) {
         ReshareOrder order = requireOrder(ring, keys.get(i).name(), issued);
-        expected = CustodyEffects.committed(expected, order, entry);
+        expected = CustodyEffects.committed(expected, order.target(), entry);
       }
     }
     for (String device : ring.policy().custody().leaving()) {

@@ -1,19 +1,25 @@
 package io.countersign.protocol.evidence.internal;
 
+import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * All that a commit or a departure does to a configuration. Stored records are judged by it, so it
@@ -24,35 +30,76 @@ public final class CustodyEffects {
 
   /** Returns the configuration with a key's new entry, and the rights and quorums as ordered. */
   static Configuration committed(
-      Configuration before, ReshareOrder order, RingRecord.KeyEntry entry) {
+      Configuration before, Custody.Reshare order, RingRecord.KeyEntry entry) {
     RingRecord last = before.record();
     List<RingRecord.KeyEntry> keys = new ArrayList<>(last.keys());
-    keys.replaceAll(old -> nameOf(old).equals(order.name()) ? entry : old);
+    keys.replaceAll(old -> nameOf(old).equals(order.key()) ? entry : old);
     List<RingRecord.AgentEntry> agents =
-        last.agents().stream().map(agent -> entitled(agent, order.target())).toList();
-    AccessPolicy policy = before.policy().custody(custody -> custody.withoutReshare(order.name()));
+        last.agents().stream().map(agent -> entitled(agent, order)).toList();
+    AccessPolicy policy = before.policy().custody(custody -> custody.withoutReshare(order.key()));
     // The new metadata has the quorums, so the policy overrides none.
     Optional<AccessPolicy.Key> settings =
-        policy.key(order.name()).map(AccessPolicy.Key::withoutQuorums);
+        policy.key(order.key()).map(AccessPolicy.Key::withoutQuorums);
     return new Configuration(
         with(last, last.parties(), agents, keys), settings.map(policy::with).orElse(policy));
   }
 
   /**
    * Returns the configuration as it will be once an order is committed. The key's entry has
-   * unsigned metadata and the old public data, so it serves only to judge members and quorums.
+   * unsigned metadata and no public data, so it serves only to judge members and quorums.
    */
-  public static Configuration projected(Configuration before, ReshareOrder order) {
+  public static Configuration projected(Configuration before, Custody.Reshare order) {
+    KeyRecord key =
+        successor(
+            before.key(order.key()).orElseThrow(),
+            order,
+            devices(before.record(), order),
+            Map.of(Family.ADD.label(), ""));
     String metadata =
-        Jws.unsigned("ES256", KeyRecord.TYPE, "pending", Json.write(order.keyRecord("")))
-            .with(new byte[1])
-            .text();
-    RingRecord.KeyEntry old =
-        before.record().keys().stream()
-            .filter(entry -> nameOf(entry).equals(order.name()))
-            .findFirst()
-            .orElseThrow();
-    return committed(before, order, new RingRecord.KeyEntry(metadata, old.families()));
+        Jws.unsigned("ES256", KeyRecord.TYPE, "pending", Json.write(key)).with(new byte[1]).text();
+    return committed(before, order, new RingRecord.KeyEntry(metadata, List.of()));
+  }
+
+  /** Returns the devices of an order, with their new indices. */
+  static List<KeyRecord.Device> devices(RingRecord record, Custody.Reshare order) {
+    List<KeyRecord.Device> devices = new ArrayList<>();
+    for (Custody.Holder holder : order.devices()) {
+      IdentityPublicKey identity =
+          RecordKeys.identity(
+              record.parties().stream()
+                  .filter(party -> party.name().equals(holder.device()))
+                  .findFirst()
+                  .orElseThrow()
+                  .identity());
+      devices.add(
+          new KeyRecord.Device(
+              devices.size() + 1,
+              holder.device(),
+              identity.serial(),
+              Octets.of(identity.spki()).hex()));
+    }
+    return devices;
+  }
+
+  /** Returns a key's metadata after an order. Purposes and algorithms stay. */
+  static KeyRecord successor(
+      KeyRecord last,
+      Custody.Reshare order,
+      List<KeyRecord.Device> devices,
+      Map<String, String> families) {
+    return new KeyRecord(
+        last.v(),
+        last.name(),
+        last.version() + 1,
+        last.purpose(),
+        order.threshold(),
+        families,
+        last.algorithms(),
+        devices,
+        order.devices().stream()
+            .collect(Collectors.toMap(Custody.Holder::device, Custody.Holder::quorum)),
+        last.digestOnly(),
+        last.imported());
   }
 
   /**
@@ -97,8 +144,23 @@ public final class CustodyEffects {
         .findFirst();
   }
 
+  /**
+   * Returns the unrevoked registrations that have the right for a key, or are ordered to get it.
+   */
+  public static List<RingRecord.AgentEntry> approvers(Configuration content, String key) {
+    RingRecord record = content.record();
+    Optional<Custody.Reshare> order = content.policy().custody().reshare(key);
+    List<RingRecord.AgentEntry> agents =
+        record.agents().stream()
+            .map(a -> order.isEmpty() || a.keys().contains(key) ? a : entitled(a, order.get()))
+            .toList();
+    RingRecord widened = with(record, record.parties(), agents, record.keys());
+    return Roster.of(new Configuration(widened, content.policy())).entitled(key);
+  }
+
   /** Returns a registration with the right for the key granted or removed, as ordered. */
-  public static RingRecord.AgentEntry entitled(RingRecord.AgentEntry agent, Custody.Reshare order) {
+  private static RingRecord.AgentEntry entitled(
+      RingRecord.AgentEntry agent, Custody.Reshare order) {
     boolean may =
         order.holder(agent.device()).filter(h -> h.approvers().contains(agent.name())).isPresent();
     return agent.entitled(order.key(), may);

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * A resharing that the current record allows. It is either listed in the record's {@link Custody},
@@ -135,13 +134,8 @@ public record ReshareOrder(
             .text(Ring.serial(key.publicKey()))
             .text(Long.toString(target.ordered()))
             .number(target.threshold());
-    List<KeyRecord.Device> devices = new ArrayList<>();
-    for (Custody.Holder holder : target.devices()) {
-      Ring.Party party = ring.party(holder.device()).orElseThrow();
-      String identity = Octets.of(party.identity().spki()).hex();
-      devices.add(new KeyRecord.Device(devices.size() + 1, party.name(), party.serial(), identity));
-      id.text(party.name());
-    }
+    List<KeyRecord.Device> devices = CustodyEffects.devices(ring.record(), target);
+    devices.forEach(device -> id.text(device.name()));
     List<String> able = new ArrayList<>(Roster.of(ring.configuration()).devices(key.record()));
     able.removeAll(KeyEpochs.absent(ring, key.name()));
     List<KeyRecord.Device> sources =
@@ -219,25 +213,8 @@ public record ReshareOrder(
     require(
         step >= 1 && step <= MAX_EPOCH_STEP,
         "has epoch %d, which cannot follow %d".formatted(shared.epoch(), old.epoch()));
-    return keyRecord(shared.keyId().toString());
-  }
-
-  /** Returns the key's metadata for the sharing with this id, in hex. */
-  public KeyRecord keyRecord(String keyId) {
-    KeyRecord last = key.record();
-    return new KeyRecord(
-        last.v(),
-        last.name(),
-        last.version() + 1,
-        last.purpose(),
-        target.threshold(),
-        Map.of(family().label(), keyId),
-        last.algorithms(),
-        devices,
-        target.devices().stream()
-            .collect(Collectors.toMap(Custody.Holder::device, Custody.Holder::quorum)),
-        last.digestOnly(),
-        last.imported());
+    return CustodyEffects.successor(
+        key.record(), target, devices, Map.of(family().label(), shared.keyId().toString()));
   }
 
   /** Returns the bytes that a device signs once it has verified and stored its new shares. */

@@ -2,6 +2,7 @@ package io.countersign.deploy.review.internal;
 
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
@@ -11,6 +12,8 @@ import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.CustodyEffects;
 import io.countersign.protocol.evidence.internal.LocalChange;
 import io.countersign.protocol.evidence.internal.SmallestSets;
 import java.nio.charset.StandardCharsets;
@@ -58,6 +61,9 @@ final class AdminReview {
                 page.note(
                     "Asked as a local change of class %s: %s people of %s decide it alone."
                         .formatted(managed.name(), managed.quorum(), managed.device())));
+    if (AutomaticRecord.isDeclared(ring, request)) {
+      page.note("Asked by a coordinator: it carries out earlier records, and takes no approvals.");
+    }
     String whole = part.isPresent() ? ", the last part of a longer change; all of it is shown" : "";
     return page.finish("record", title + whole, changes(ring, after, page));
   }
@@ -99,6 +105,15 @@ final class AdminReview {
       if (!entry.deleted()) {
         String key = Fingerprints.metadata(entry).name();
         page.note("Afterwards, for key " + key + ": " + SmallestSets.of(after, key).text());
+      }
+    }
+    for (Custody.Reshare order : after.policy().custody().reshares()) {
+      if (!ring.policy().custody().reshares().contains(order)) {
+        page.note(
+            "Once key %s is reshared: %s"
+                .formatted(
+                    order.key(),
+                    SmallestSets.of(CustodyEffects.projected(after, order), order.key()).text()));
       }
     }
     return ConfigurationDiff.between(ring.configuration(), after).changes();

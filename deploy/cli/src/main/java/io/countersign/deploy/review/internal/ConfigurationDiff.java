@@ -37,6 +37,7 @@ public record ConfigurationDiff(List<Change> changes) {
       changes.add(new Change("change", "ring", List.of(), REWRITTEN, List.of()));
     }
     changes.addAll(Consequences.between(before, after));
+    changes.addAll(CustodyNotes.between(before, after));
     return new ConfigurationDiff(changes);
   }
 

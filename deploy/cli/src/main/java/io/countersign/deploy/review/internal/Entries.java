@@ -2,9 +2,11 @@ package io.countersign.deploy.review.internal;
 
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.time.internal.Durations;
@@ -27,7 +29,17 @@ final class Entries {
   static final String DELETED = "deleted";
 
   private static final List<String> KINDS =
-      List.of("ring", "party", "approver", "key", "guard", "manufacturer", "class");
+      List.of(
+          "ring",
+          "party",
+          "approver",
+          "key",
+          "guard",
+          "manufacturer",
+          "class",
+          "resharing",
+          "copy",
+          "restoration");
 
   private final Map<String, Map<String, Map<String, String>>> kinds = new LinkedHashMap<>();
 
@@ -66,6 +78,7 @@ final class Entries {
     record.guards().forEach(entries::guard);
     policy.manufacturers().forEach(entries::manufacturer);
     policy.classes().forEach(entries::localClass);
+    entries.custody(policy.custody());
     return entries.kinds;
   }
 
@@ -170,11 +183,14 @@ final class Entries {
                 "signed metadata",
                 "version " + key.version() + ", " + Fingerprints.of(entry.record()))
             .put("sharings", Fingerprints.sharings(entry))
+            .put("epoch", epoch(entry))
             .flag(DELETED, entry.deleted());
     if (!entry.holders().isEmpty()) {
       fields.put(
           "share receipts",
-          entry.holders().size() + ", " + Fingerprints.of(String.join(",", entry.holders())));
+          entry.holders().stream().filter(receipt -> !receipt.isEmpty()).count()
+              + ", "
+              + Fingerprints.of(String.join(",", entry.holders())));
     }
     if (policy.key(key.name()).isEmpty()) {
       fields.put("owner consent", "the default");
@@ -188,6 +204,11 @@ final class Entries {
             .stream()
             .map(e -> e.getKey() + " at " + String.join(", ", e.getValue()))
             .collect(Collectors.joining("; ")));
+  }
+
+  private static String epoch(RingRecord.KeyEntry entry) {
+    int epoch = entry.families().stream().mapToInt(PublicRecordEntry::epoch).max().orElse(0);
+    return epoch == 0 ? "" : String.valueOf(epoch);
   }
 
   private void settings(AccessPolicy.Key key) {
@@ -242,6 +263,58 @@ final class Entries {
         .put("device whose people manage it alone", managed.device())
         .put("quorum", String.valueOf(managed.quorum()))
         .put("members' rights", keys(managed.keys()));
+  }
+
+  private void custody(Custody custody) {
+    custody.reshares().forEach(this::resharing);
+    custody.leaving().forEach(device -> entry("party", device).flag("leaving", true));
+    for (Custody.Storage storage : custody.keys()) {
+      long every = storage.refreshEvery();
+      entry("key", storage.name())
+          .put("unlock", storage.unlock().equals(Custody.Storage.FILE) ? "" : storage.unlock())
+          .put(
+              "refresh schedule",
+              every == 0 ? "" : "every " + Durations.text(Duration.ofSeconds(every)));
+    }
+    custody.copies().forEach(this::copy);
+    for (Custody.Restore restore : custody.restores()) {
+      entry("restoration", restore.id())
+          .put("of", restore.party())
+          .put("from copy", restore.copy());
+    }
+    for (Custody.Origin origin : custody.origins()) {
+      entry("party", origin.device())
+          .put("manufacturer's certificates", Fingerprints.of(String.join(",", origin.chain())));
+    }
+  }
+
+  private void resharing(Custody.Reshare order) {
+    Fields fields =
+        entry("resharing", "of key " + order.key())
+            .put("threshold", order.threshold() + " of " + order.devices().size() + " devices")
+            .put("devices", or(order.devices().stream().map(Custody.Holder::device).toList(), ""))
+            .put("ordered after record", String.valueOf(order.ordered()));
+    for (Custody.Holder holder : order.devices()) {
+      fields.put(
+          "approvals at " + holder.device(),
+          holder.quorum() + " of " + or(holder.approvers(), "nobody"));
+    }
+  }
+
+  private void copy(Custody.Copy copy) {
+    Fields fields =
+        entry("copy", copy.id())
+            .put("kind", copy.kind())
+            .put("of", copy.party())
+            .put("opened by", copy.need() + " of " + copy.custodians().size() + " custodians");
+    for (Custody.Custodian one : copy.custodians()) {
+      fields.put("custodian " + one.name(), "key " + Fingerprints.serial(one.agreement()));
+    }
+    if (!copy.keyIds().isEmpty()) {
+      fields.put(
+          "sharings",
+          copy.keyIds().size() + ", " + Fingerprints.of(String.join(",", copy.keyIds())));
+    }
   }
 
   private static String keys(List<String> keys) {

@@ -3,10 +3,13 @@ package io.countersign.deploy.review.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.Ring;
@@ -14,6 +17,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
@@ -24,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConfigurationDiffTest {
@@ -84,6 +89,49 @@ class ConfigurationDiffTest {
         .contains(EnrolmentFile.words(enrolment), "for main: at device-1, device-2", "2 of 4");
   }
 
+  @Test
+  void aResharingSaysWhatIsDestroyedAndWhichBackupsBecomeStale() {
+    Ring ring = MADE.freshRing();
+    new TestPeople(MADE).take(ring, backUp(ring, RingChange.of(ring), "device-1"));
+
+    assertThat(String.join("\n", lines(ring, RingChange.of(ring).refresh("main"))))
+        .startsWith("add resharing of key main")
+        .contains(
+            "approvals at device-2: 2 of agent-2-1, agent-2-2, agent-2-3",
+            "with no further approval",
+            "family mult are destroyed for good",
+            "become stale, so make new ones afterwards: backup b-device-1 of device-1");
+  }
+
+  @Test
+  void custodiansWhoCouldGatherAThresholdOfSharesAreNamed() {
+    Ring ring = MADE.ring();
+    RingChange change = backUp(ring, RingChange.of(ring), "device-1");
+    assertThat(lines(ring, change)).noneMatch(line -> line.contains("WARNING"));
+
+    assertThat(lines(ring, backUp(ring, change, "device-2")))
+        .contains(
+            "WARNING: custodians can then gather the 2 shares that key main needs",
+            "    with the copies, these are enough: ben, cat");
+  }
+
+  private static RingChange backUp(Ring ring, RingChange change, String device) {
+    List<Custody.Custodian> custodians =
+        Stream.of("ann", "ben", "cat")
+            .map(name -> new Custody.Custodian(name, Octets.of(P256Keys.generate().spki()).hex()))
+            .toList();
+    return change.custody(
+        custody ->
+            custody.with(
+                new Custody.Copy(
+                    "b-" + device,
+                    device,
+                    Custody.Copy.BACKUP,
+                    2,
+                    custodians,
+                    KeyEpochs.keyIds(ring, device))));
+  }
+
   private static List<String> lines(Ring ring, RingChange change) {
     return ConfigurationDiff.between(ring.configuration(), change.configuration(Instant.now()))
         .lines();
@@ -122,7 +170,23 @@ class ConfigurationDiffTest {
                     false)),
             List.of(new AccessPolicy.Manufacturer("acme", "00", models, models)),
             List.of(new AccessPolicy.LocalClass("staff", "device-1", 2, one)),
-            List.of(new AccessPolicy.Limits("main", one, one, Map.of("max-lifetime", 60)))));
+            List.of(new AccessPolicy.Limits("main", one, one, Map.of("max-lifetime", 60))),
+            new Custody(
+                List.of(
+                    new Custody.Reshare(
+                        "main", 0, 2, List.of(new Custody.Holder("device-1", 2, one)))),
+                List.of("device-2"),
+                List.of(new Custody.Storage("main", "arming", 60)),
+                List.of(
+                    new Custody.Copy(
+                        "b1",
+                        "device-1",
+                        "backup",
+                        2,
+                        List.of(new Custody.Custodian("zoe", "00")),
+                        one)),
+                List.of(new Custody.Restore("r1", "device-1", "b1")),
+                List.of(new Custody.Origin("device-3", one)))));
   }
 
   /** Returns, by path, the copies of a value that differ from it in one place. */

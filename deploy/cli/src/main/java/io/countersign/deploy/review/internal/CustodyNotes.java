@@ -1,0 +1,183 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.thresholdrsa.Family;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Works out what a change of custody does to shares, backups and those who can reach them. */
+final class CustodyNotes {
+  private final Custody was;
+  private final Custody is;
+  private final List<Change> notes = new ArrayList<>();
+
+  private CustodyNotes(Custody was, Custody is) {
+    this.was = was;
+    this.is = is;
+  }
+
+  static List<Change> between(Configuration before, Configuration after) {
+    CustodyNotes notes = new CustodyNotes(before.policy().custody(), after.policy().custody());
+    for (KeyRecord key : after.keyRecords()) {
+      notes.resharing(key);
+      notes.unlock(key.name());
+      notes.custodians(key);
+    }
+    notes.devices();
+    return notes.notes;
+  }
+
+  private void resharing(KeyRecord key) {
+    String name = key.name();
+    boolean ordered = is.reshare(name).isPresent() && !is.reshare(name).equals(was.reshare(name));
+    boolean scheduled =
+        is.storage(name).refreshEvery() != 0 && was.storage(name).refreshEvery() == 0;
+    if (!ordered && !scheduled) {
+      return;
+    }
+    List<String> details = new ArrayList<>();
+    details.add("its public key stays, and its present shares are destroyed");
+    if (ordered) {
+      Custody.Reshare order = is.reshare(name).orElseThrow();
+      List<String> old = key.devices().stream().map(KeyRecord.Device::name).toList();
+      List<String> next = order.devices().stream().map(Custody.Holder::device).toList();
+      details.add(
+          "it then needs %d of %d devices (now %d of %d)"
+              .formatted(order.threshold(), next.size(), key.threshold(), old.size()));
+      addMissing(details, "gaining a share: ", next, old);
+      addMissing(details, "losing their share: ", old, next);
+    }
+    if (key.families().containsKey(Family.MULT.label())) {
+      details.add(
+          "its shares of family mult are destroyed for good; mode serial then uses the new shares,"
+              + " and gives the same signatures");
+    }
+    List<String> stale =
+        copiesWith(key).stream().map(c -> c.kind() + " " + c.id() + " of " + c.party()).toList();
+    if (!stale.isEmpty()) {
+      details.add("these become stale, so make new ones afterwards: " + String.join(", ", stale));
+    }
+    String when = ordered ? "is then reshared" : "is then refreshed on schedule";
+    note("key", name, "key " + name + " " + when + ", with no further approval", details);
+  }
+
+  private static void addMissing(
+      List<String> details, String label, List<String> all, List<String> others) {
+    List<String> missing = all.stream().filter(name -> !others.contains(name)).toList();
+    if (!missing.isEmpty()) {
+      details.add(label + String.join(", ", missing));
+    }
+  }
+
+  private void unlock(String key) {
+    if (is.unlock(key).equals(was.unlock(key))) {
+      return;
+    }
+    String effect =
+        switch (is.unlock(key)) {
+          case Custody.Storage.REQUEST -> "only with the cards that approve a request";
+          case Custody.Storage.ARMING -> "only after its approvers unlock it, at every start";
+          default -> "with its passphrase alone, so its folder and passphrase give the share";
+        };
+    note("key", key, "a device then opens its share of key " + key + " " + effect, List.of());
+  }
+
+  /** Warns if the current copies hold a threshold of shares, once a change adds to them. */
+  private void custodians(KeyRecord key) {
+    List<Custody.Copy> copies = copiesWith(key);
+    if (was.copies().containsAll(copies)) {
+      return;
+    }
+    Set<String> group =
+        copies.stream()
+            .flatMap(copy -> copy.custodians().stream())
+            .map(Custody.Custodian::name)
+            .collect(Collectors.toCollection(TreeSet::new));
+    if (opened(copies, group) < key.threshold()) {
+      return;
+    }
+    // Those in the fewest copies go first. What is left is a set of which nobody is spare.
+    List<String> order = new ArrayList<>(group);
+    order.sort(
+        Comparator.comparingLong(
+            name -> copies.stream().filter(c -> held(c, Set.of(name)) > 0).count()));
+    for (String name : order) {
+      Set<String> without = new HashSet<>(group);
+      without.remove(name);
+      if (opened(copies, without) >= key.threshold()) {
+        group.remove(name);
+      }
+    }
+    note(
+        "key",
+        key.name(),
+        "WARNING: custodians can then gather the %d shares that key %s needs"
+            .formatted(key.threshold(), key.name()),
+        List.of(
+            "with the copies, these are enough: " + String.join(", ", group),
+            is.isLocked(key.name())
+                ? "with the cards that unlock those shares, they could sign outside the ring"
+                : "they could sign outside the ring, with no approval and no log"));
+  }
+
+  private static long opened(List<Custody.Copy> copies, Set<String> group) {
+    return copies.stream()
+        .filter(copy -> held(copy, group) >= copy.need())
+        .map(Custody.Copy::party)
+        .distinct()
+        .count();
+  }
+
+  private static long held(Custody.Copy copy, Set<String> group) {
+    return copy.custodians().stream().filter(one -> group.contains(one.name())).count();
+  }
+
+  private List<Custody.Copy> copiesWith(KeyRecord key) {
+    return is.copies().stream()
+        .filter(copy -> copy.keyIds().stream().anyMatch(key.families()::containsValue))
+        .toList();
+  }
+
+  private void devices() {
+    for (String device : is.leaving()) {
+      if (!was.leaving().contains(device)) {
+        note(
+            "device",
+            device,
+            device + " is revoked once it holds no key, with no further approval",
+            List.of(
+                "so are its message server, its machines, and their node if it serves no other device"));
+      }
+    }
+    for (Custody.Restore restore : is.restores()) {
+      if (!was.restores().contains(restore)) {
+        note(
+            "party",
+            restore.party(),
+            "the machine restored from copy %s then acts as %s"
+                .formatted(restore.copy(), restore.party()),
+            List.of("approve only if the former machine is gone or wiped: both have one identity"));
+      }
+    }
+    for (Custody.Copy copy : was.copies()) {
+      if (is.copy(copy.id()).isEmpty()) {
+        note(
+            "party",
+            copy.party(),
+            "copy %s can no longer be restored into the ring".formatted(copy.id()),
+            List.of("its custodians can still open it: destroy it, or refresh the keys in it"));
+      }
+    }
+  }
+
+  private void note(String kind, String name, String text, List<String> details) {
+    notes.add(new Change("consequence", kind, List.of(name), text, details));
+  }
+}
