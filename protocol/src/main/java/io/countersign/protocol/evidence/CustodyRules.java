@@ -1,16 +1,16 @@
 package io.countersign.protocol.evidence;
 
-import java.util.Optional;
-import io.countersign.protocol.evidence.internal.ReshareOrder;
 import static io.countersign.protocol.evidence.RingSuccession.require;
 
 import io.countersign.protocol.evidence.Custody.Storage;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.CustodyEffects;
 import io.countersign.protocol.evidence.internal.ManufacturerChain;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 

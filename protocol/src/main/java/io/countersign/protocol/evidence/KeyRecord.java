@@ -98,7 +98,7 @@ public record KeyRecord(
           device.name() + " needs " + need + " agents, never below " + MIN_QUORUM);
     }
     check(quorums.keySet().equals(names), "quorums must name exactly the devices");
-    checkModes(families.keySet(), algorithms);
+    checkModes(families.keySet(), algorithms, version > 1);
     check(
         imported || !families.containsKey(Family.PLAIN.label()),
         "family plain is for imported keys alone");
@@ -139,10 +139,11 @@ public record KeyRecord(
   }
 
   /**
-   * Requires at most one sharing family per mode. Without {@code mult}, mode serial uses the other
-   * one.
+   * Requires at most one sharing family per mode, and one for each allowed mode. A key keeps mode
+   * serial when a resharing drops {@code mult}.
    */
-  private static void checkModes(Set<String> families, Map<String, List<String>> algorithms) {
+  private static void checkModes(
+      Set<String> families, Map<String, List<String>> algorithms, boolean revised) {
     try {
       Map<SigningMode, Family> sharings = new EnumMap<>(SigningMode.class);
       for (String label : families) {
@@ -154,7 +155,7 @@ public record KeyRecord(
           (mode, labels) -> {
             SigningMode wanted = SigningMode.fromLabel(mode);
             check(
-                sharings.containsKey(wanted) || wanted == SigningMode.SERIAL,
+                sharings.containsKey(wanted) || (revised && wanted == SigningMode.SERIAL),
                 "no family for mode " + mode);
             labels.forEach(SignatureAlgorithm::fromLabel);
           });

@@ -9,8 +9,8 @@ import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.CustodyEffects;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.evidence.internal.Roster;
-import io.countersign.protocol.thresholdrsa.Family;
-import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.ResharePlan;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.util.List;
 import java.util.Optional;
@@ -130,14 +130,14 @@ final class OrderRules {
 
   private static void checkSize(ReshareOrder order) {
     int n = order.devices().size();
-    require(
-        order.family() != Family.PLAIN || n <= PerfectHashFamily.DEVICES_MAX,
-        "the imported key %s can have at most %d devices"
-            .formatted(order.name(), PerfectHashFamily.DEVICES_MAX));
-    PerfectHashFamily rows = order.phf();
-    long number = 2L * order.source().modulusOctets() + 8;
-    // Each row also has a remainder, which can be twice as long as the modulus.
-    long json = ROOM + (long) n * PER_DEVICE + rows.size() * (rows.parts() + 2L) * number;
+    long json = ROOM + (long) n * PER_DEVICE;
+    try {
+      json += ResharePlan.recordBytes(order.source(), order.threshold());
+    } catch (CheckFailed e) {
+      throw new EvidenceException(
+          "ring-record:change",
+          "key %s cannot become %s: %s".formatted(order.name(), order.threshold(), e.getMessage()));
+    }
     require(
         json / 3 * 4 <= AutomaticRecord.MAX_BYTES,
         "the public data of key %s as %s would not fit into one record: choose fewer devices, or a threshold nearer 2 or %d"

@@ -1,6 +1,5 @@
 package io.countersign.protocol.evidence;
 
-import java.util.function.Function;
 import io.countersign.protocol.evidence.internal.CustodyEffects;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Lists the ways in which a change widens access to one key. Stored records are judged by it, so

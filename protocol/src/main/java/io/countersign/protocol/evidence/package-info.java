@@ -10,6 +10,8 @@
  *       {@link AdminDocument} checks it before signing, and {@code RingSuccession} holds the rules.
  *   <li>People and rights: {@link AccessPolicy}, which with the record makes a {@link
  *       Configuration}; {@link Enrolment}; {@link OwnerConsent}.
+ *   <li>Where shares are kept: {@link Custody} lists resharings, unlock modes and copies, {@code
+ *       CustodyRules} holds their rules, and {@link KeyEpochs} knows each key's epochs.
  *   <li>Content types: {@link ContentKind} and {@link Purposes}.
  *   <li>Encoding: {@link Jws} and {@link Json}.
  * </ul>

@@ -88,6 +88,33 @@ class CardModelsTest extends PeopleRingFixture {
   }
 
   @Test
+  void aNewDeviceNeedsTheChainOfAnApprovedModel() throws Exception {
+    String root = ring.policy().manufacturers().get(0).certificate();
+    Manufacturer maker = new Manufacturer("acme", root, List.of(), List.of(new Model("Key 5", "")));
+    take(policy(p -> p.withManufacturers(List.of(maker))));
+    KeyPair unit = pair();
+
+    refused("shows 0 certificates", change().put(newParty("vault", Role.DEVICE, "h:1")));
+    take(addDevice("vault", "h:1", unit));
+    refused("vault and safe are the same unit", addDevice("safe", "h:2", unit));
+  }
+
+  private RingChange addDevice(String name, String address, KeyPair unit) throws Exception {
+    PublicKey identity = pair().getPublic();
+    RingRecord.PartyEntry p = newParty(name, Role.DEVICE, address);
+    String spki = Octets.of(identity.getEncoded()).hex();
+    List<String> chain =
+        List.of(
+            certificate("CN=slot", identity, KEY5, unit),
+            certificate(KEY5, unit.getPublic(), ACME, acme));
+    return change()
+        .put(
+            new RingRecord.PartyEntry(
+                name, p.role(), address, spki, p.agreement(), p.tls(), "", false))
+        .custody(custody -> custody.with(new Custody.Origin(name, chain)));
+  }
+
+  @Test
   void aManufacturerIsWellFormed() {
     String root = ring.policy().manufacturers().get(0).certificate();
     refused("not X.509", approving("00", new Model("Key 5", "")));

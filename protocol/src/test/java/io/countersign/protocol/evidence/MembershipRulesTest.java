@@ -94,11 +94,22 @@ class MembershipRulesTest extends PeopleRingFixture {
   }
 
   @Test
-  void devicesNeedResharing() {
-    refused("resharing", change().put(newParty("vault", Role.DEVICE, "h:1")));
-    refused("resharing", change().put(withIdentity("device-1", freshKey())));
+  void aDeviceJoinsWithItsServerAndGuardAndKeepsItsIdentity() {
+    GuardPolicy guard =
+        new GuardPolicy("vault", List.of("pulse"), 1, 2000, 9000, List.of(), 0, 0, 0, false);
+    take(
+        change()
+            .put(newParty("vault", Role.DEVICE, "h:1"))
+            .put(newParty("vault-server", Role.MESSAGE_SERVER, "h:2"))
+            .put(newParty("pulse", Role.HEARTBEAT, "h:3"))
+            .guard(guard));
+
+    assertThat(ring.guard("vault")).contains(guard);
+    assertThat(ring.keysOf("vault")).isEmpty();
+    refused("needs a new name", change().put(withIdentity("device-1", freshKey())));
     refused(
-        "only a ceremony", change().put(newParty("device-1-server", Role.MESSAGE_SERVER, "h:1")));
+        "together with its device",
+        change().put(newParty("device-1-server", Role.MESSAGE_SERVER, "h:4")));
   }
 
   @Test

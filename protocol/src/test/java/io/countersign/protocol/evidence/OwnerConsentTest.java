@@ -11,9 +11,12 @@ import io.countersign.protocol.evidence.AccessPolicy.LocalClass;
 import io.countersign.protocol.evidence.AccessPolicy.Requester;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestPurposes;
+import io.countersign.protocol.testing.TestResharing;
+import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.List;
@@ -98,6 +101,56 @@ class OwnerConsentTest extends PeopleRingFixture {
     assertThat(reasons(change().revoke("ada"))).isEmpty();
     assertThat(reasons(change().extend("ada", now.plus(Duration.ofDays(900))))).isEmpty();
     assertThat(reasons(change().put(withIdentity(VISITOR, freshKey())))).isEmpty();
+  }
+
+  @Test
+  void ordersWeakerUnlockingSchedulesAndCopiesCount() {
+    own();
+    take(change().custody(c -> c.with(new Custody.Storage(MAIN, "request", 0))));
+
+    widens("is reshared", change().refresh(MAIN));
+    widens(
+        "arming instead of request",
+        change().custody(c -> c.with(new Custody.Storage(MAIN, "arming", 0))));
+    widens("schedule", change().custody(c -> c.with(new Custody.Storage(MAIN, "request", 60))));
+    widens("backup of device-1", change().custody(c -> c.with(backup("b1", "device-1"))));
+    assertThat(reasons(change().custody(c -> c.with(backup("b1", TestRing.COORDINATOR)))))
+        .isEmpty();
+    assertThat(reasons(change().refresh(SWA))).isEmpty();
+  }
+
+  @Test
+  void theConsentToAnOrderCoversItsCommitAndNoOtherCardOrRight() {
+    own();
+    take(person(change(), "dee", "", DEVICES, List.of(SWA)));
+    List<String> four = List.of("ada", "bo", "cy", "dee");
+    takeWithConsent(
+        change()
+            .reshare(MAIN, 2, DEVICES.stream().map(d -> new Custody.Holder(d, 3, four)).toList()));
+
+    widens("lets dee approve", person(change(), "dee", "", DEVICES, List.of(SWA)));
+    widens("lets dee approve", change().cancelReshare(MAIN).put(rights("dee", "device-2", BOTH)));
+    new TestResharing(MADE).commit(ring, MAIN);
+    assertThat(ring.agentsOf("device-2", MAIN)).extracting(Ring.Agent::name).isEqualTo(four);
+  }
+
+  @Test
+  void aPlainRefreshWithARestorationNeedsNoConsent() {
+    own();
+    takeWithConsent(change().custody(c -> c.with(backup("b1", "device-1"))));
+    Custody.Restore restore = new Custody.Restore("r1", "device-1", "b1");
+    List<Custody.Holder> holders =
+        ReshareOrder.holders(ring.configuration(), ring.key(MAIN).orElseThrow().record());
+
+    assertThat(reasons(change().custody(c -> c.with(restore)).refresh(MAIN))).isEmpty();
+    widens(
+        "any 2 of device-1, device-2",
+        change().custody(c -> c.with(restore)).reshare(MAIN, 2, holders.subList(0, 2)));
+  }
+
+  private void takeWithConsent(RingChange change) {
+    Configuration next = change.configuration(now);
+    ring.take(ring.next(signed(next, consent(OwnerConsent.needed(ring, next).get(0), MAIN))));
   }
 
   @Test

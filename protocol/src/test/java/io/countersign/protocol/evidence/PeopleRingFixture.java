@@ -94,6 +94,14 @@ abstract class PeopleRingFixture {
     return change.policy(p -> p.with(new Person(name, "", agentClass, enrolment)));
   }
 
+  /** Returns a backup for two custodians who are not approvers. */
+  Custody.Copy backup(String id, String party) {
+    List<Custody.Custodian> custodians =
+        List.of(new Custody.Custodian("kim", freshKey()), new Custody.Custodian("lee", freshKey()));
+    return new Custody.Copy(
+        id, party, Custody.Copy.BACKUP, 2, custodians, KeyEpochs.keyIds(ring, party));
+  }
+
   long inAYear() {
     return now.plus(Duration.ofDays(365)).getEpochSecond();
   }

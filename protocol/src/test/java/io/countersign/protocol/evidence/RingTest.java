@@ -344,9 +344,9 @@ class RingTest {
 
   @Test
   void refusesFamiliesThatDoNotGoTogether() {
-    assertThatThrownBy(() -> main(key -> withFamily(key, "polyz")))
+    assertThatThrownBy(() -> main(key -> withFamily(key, "cubic")))
         .isInstanceOf(EvidenceException.class)
-        .hasMessageContaining("unknown family polyz");
+        .hasMessageContaining("unknown family cubic");
     assertThatThrownBy(() -> main(key -> withFamily(key, "plain")))
         .isInstanceOf(EvidenceException.class)
         .hasMessageContaining("two families for mode parallel");

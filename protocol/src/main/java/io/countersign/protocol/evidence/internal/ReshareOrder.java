@@ -7,11 +7,13 @@ import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.ResharePlan;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.time.Instant;
@@ -165,11 +167,7 @@ public record ReshareOrder(
 
   /** Returns the new family. */
   public Family family() {
-    Family from = source().family();
-    boolean keepsRows =
-        from == Family.PLAIN
-            || (from == Family.ADD && Family.forParallel(threshold()) == Family.ADD);
-    return keepsRows ? from : Family.fromLabel("polyz");
+    return ResharePlan.targetFamily(source().family(), threshold());
   }
 
   /** Returns the new rows. */
@@ -213,6 +211,11 @@ public record ReshareOrder(
     require(
         step >= 1 && step <= MAX_EPOCH_STEP,
         "has epoch %d, which cannot follow %d".formatted(shared.epoch(), old.epoch()));
+    try {
+      ResharePlan.checkSuccessor(old, shared);
+    } catch (CheckFailed e) {
+      throw new EvidenceException("reshare:order", "key " + name() + ": " + e.getMessage());
+    }
     return CustodyEffects.successor(
         key.record(), target, devices, Map.of(family().label(), shared.keyId().toString()));
   }

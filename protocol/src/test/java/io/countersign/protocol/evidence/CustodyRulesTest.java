@@ -1,0 +1,88 @@
+package io.countersign.protocol.evidence;
+
+import static io.countersign.protocol.evidence.RingRecord.SWA;
+import static io.countersign.protocol.testing.TestRing.MAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.protocol.evidence.Custody.Copy;
+import io.countersign.protocol.evidence.Custody.Custodian;
+import io.countersign.protocol.evidence.Custody.Restore;
+import io.countersign.protocol.evidence.Custody.Storage;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the rules for unlock modes, schedules, copies and restorations. */
+class CustodyRulesTest extends PeopleRingFixture {
+  private RingChange storage(String key, String unlock, long every) {
+    return change().custody(custody -> custody.with(new Storage(key, unlock, every)));
+  }
+
+  private RingChange copy(int need, List<String> keyIds, Custodian... custodians) {
+    Copy copy = new Copy("b1", "device-1", Copy.BACKUP, need, List.of(custodians), keyIds);
+    return change().custody(custody -> custody.with(copy));
+  }
+
+  @Test
+  void aLockedKeyNeedsAgreementKeysButNeverBlocksARevocation() {
+    refused("whose cards have an agreement key", storage(MAIN, Storage.ARMING, 0));
+    handOver();
+    refused("must be file, arming or request", storage(MAIN, "open", 0));
+    take(storage(MAIN, Storage.REQUEST, 0));
+    take(people.add(change(), "dee", DEVICES).put(rights("cy", "device-1", List.of(SWA))));
+    take(change().revoke("ada"));
+    take(change().revoke("dee"));
+
+    assertThat(ring.policy().custody().isLocked(MAIN)).isTrue();
+  }
+
+  @Test
+  void anAdminKeyUnlockedByRequestExcludesSchedulesAndClasses() {
+    handOver();
+    refused("1 minute to 3650 days", storage(MAIN, Storage.FILE, 59));
+    refused("1 minute to 3650 days", storage(MAIN, Storage.FILE, Long.MAX_VALUE));
+    take(storage(SWA, Storage.REQUEST, 0));
+
+    refused("nobody would unlock it", storage(MAIN, Storage.FILE, 3600));
+    refused(
+        "a local class cannot work",
+        policy(
+            p ->
+                p.withClasses(
+                    List.of(new AccessPolicy.LocalClass("staff", "device-1", 2, List.of(MAIN))))));
+  }
+
+  @Test
+  void aBackupNeedsTwoDistinctCustodiansUnderTheirOwnNames() {
+    handOver();
+    List<String> held = KeyEpochs.keyIds(ring, "device-1");
+    String card =
+        Enrolment.verified(ring.policy().person("ada").orElseThrow().enrolment()).agreementKey();
+    Custodian kim = new Custodian("kim", freshKey());
+    Custodian ada = new Custodian("ada", card);
+
+    refused("at least 2 custodians", copy(1, held, kim, ada));
+    refused("no more than it has", copy(3, held, kim, ada));
+    refused("the same card", copy(2, held, kim, new Custodian("lee", kim.agreement())));
+    refused(
+        "card of the approver of that name", copy(2, held, kim, new Custodian("ada", freshKey())));
+    refused("lee has the key of ada", copy(2, held, kim, new Custodian("lee", card)));
+    refused("does not name the shares", copy(2, List.of(), kim, ada));
+    take(copy(2, held, kim, ada));
+    refused("changes the copy b1", copy(2, held, ada, kim));
+  }
+
+  @Test
+  void aRestorationNamesACopyOfItsPartyAndStays() {
+    take(change().custody(c -> c.with(backup("b1", "device-1"))));
+    refused(
+        "no copy 'b1' of device-2",
+        change().custody(c -> c.with(new Restore("r1", "device-2", "b1"))));
+    take(change().custody(c -> c.with(new Restore("r1", "device-1", "b1"))));
+    take(change().custody(c -> c.withoutCopy("b1")));
+
+    refused(
+        "no copy 'b1' of device-1",
+        change().custody(c -> c.with(new Restore("r2", "device-1", "b1"))));
+    refused("removes an earlier restoration", change().custody(c -> Custody.NONE));
+  }
+}
