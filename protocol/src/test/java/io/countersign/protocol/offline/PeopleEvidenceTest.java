@@ -17,9 +17,12 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.LocalChange;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
+import io.countersign.protocol.testing.RecordRequests;
 import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
@@ -75,23 +78,31 @@ class PeopleEvidenceTest {
 
   /** Returns evidence of a release under the last of {@link #records}. */
   private EvidenceFile evidence(Function<String, List<SignedApproval>> approvals) {
+    return evidence(REQUEST, BY_MACHINES, SIGNATURE, approvals);
+  }
+
+  private EvidenceFile evidence(
+      SignedRequest request,
+      EvidenceFile made,
+      Octets signature,
+      Function<String, List<SignedApproval>> approvals) {
     List<EvidenceFile.Signer> signers = new ArrayList<>();
-    for (EvidenceFile.Signer s : BY_MACHINES.signers()) {
+    for (EvidenceFile.Signer s : made.signers()) {
       List<String> given = texts(approvals.apply("device-" + s.device()));
       signers.add(
           new EvidenceFile.Signer(s.device(), given, s.vote(), s.y(), s.proof(), s.signature()));
     }
-    Map<String, Object> release = Release.body(1, SIGNERS, SIGNATURE, records.size() - 1);
+    Map<String, Object> release = Release.body(1, SIGNERS, signature, records.size() - 1);
     return new EvidenceFile(
         EvidenceFile.TYPE,
         EvidenceFile.VERSION,
         records,
-        REQUEST.jws().text(),
+        request.jws().text(),
         1,
         "parallel",
-        BY_MACHINES.row(),
+        made.row(),
         signers,
-        TestEvidence.logged(MADE, AT, REQUEST, Release.KIND, release));
+        TestEvidence.logged(MADE, AT, request, Release.KIND, release));
   }
 
   private static List<Approver> approvers(EvidenceFile file) {
@@ -108,6 +119,37 @@ class PeopleEvidenceTest {
     assertThat(approvers(evidence(this::unchained)))
         .containsExactly(person("ada", "device-1"), person("bo", "device-1"));
     assertThat(approvers(BY_MACHINES)).extracting(Approver::kind).containsOnly(AgentKind.MACHINE);
+  }
+
+  @Test
+  void onlyACoordinatorsAutomaticRecordNeedsNoApprovals() {
+    take(RingChange.of(ring).refresh(TestRing.MAIN));
+    TestResharing resharing = new TestResharing(MADE);
+    var commit = resharing.run(ReshareOrder.pending(ring, AT).get(0));
+    byte[] record = resharing.draft(ring, List.of(commit), List.of(), AT).octets();
+    SignedRequest automatic = resharing.request(ring, record, AT);
+    SignedRequest imitated = RecordRequests.named(MADE, automatic.request().name(), record, AT);
+
+    assertThat(approvers(unapproved(automatic))).isEmpty();
+    assertThatThrownBy(() -> approvers(unapproved(imitated))).hasMessageContaining("people 0 of 2");
+  }
+
+  private EvidenceFile unapproved(SignedRequest request) {
+    return evidence(
+        request,
+        TestEvidence.of(MADE, request, AT),
+        TestEvidence.signature(MADE, request),
+        device -> List.of());
+  }
+
+  @Test
+  void evidenceOfAnEpochVerifiesOnlyUnderItsRecords() {
+    take(RingChange.of(ring).refresh(TestRing.MAIN));
+    EvidenceFile before = evidence(this::unchained);
+    records.add(new TestResharing(MADE).commit(ring, TestRing.MAIN));
+
+    assertThat(approvers(before)).hasSize(2);
+    assertThatThrownBy(() -> approvers(evidence(this::unchained))).hasMessageContaining("vote");
   }
 
   @Test

@@ -76,8 +76,9 @@ public final class TestEvidence {
     this.at = at;
     this.attempt = attempt;
     this.liar = liar;
-    this.key = ring.ring().key(TestRing.MAIN).orElseThrow();
-    SigningMode mode = SigningMode.fromLabel(request.request().mode());
+    this.key = ring.ring().key(request.request().key()).orElseThrow();
+    String asked = request.request().mode();
+    SigningMode mode = asked.equals("any") ? SigningMode.PARALLEL : SigningMode.fromLabel(asked);
     this.record = key.sharing(mode).orElseThrow();
     this.signers = IntStream.rangeClosed(1, key.record().threshold()).boxed().toList();
     int row = record.phf().rowsSeparating(signers).get(0);
@@ -230,7 +231,7 @@ public final class TestEvidence {
   }
 
   private KeyShare share(int device) {
-    return ring.dealing(TestRing.MAIN).share(record.family(), device).load(Engines.best());
+    return ring.dealing(key.name()).share(record.family(), device).load(Engines.best());
   }
 
   /** Another element of the same group. */

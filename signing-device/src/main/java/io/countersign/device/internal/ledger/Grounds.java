@@ -16,7 +16,8 @@ import java.util.OptionalInt;
  * @param requesterSerial serial of the key that signed the request
  * @param approvers the approvers who formed the quorum
  * @param chain true if each approval follows the one before it
- * @param until earliest expiry of the approvals, in epoch seconds
+ * @param until earliest expiry of the approvals, or that of the request if it takes none, in epoch
+ *     seconds
  * @param mandate the batch or grant that they approved, if not the request itself
  */
 public record Grounds(
@@ -60,7 +61,10 @@ public record Grounds(
         request.jws().keyId().intern(),
         approvals.stream().map(Grounds::approver).toList(),
         chain,
-        approvals.stream().mapToLong(one -> one.approval().expires()).min().orElse(0),
+        approvals.stream()
+            .mapToLong(one -> one.approval().expires())
+            .min()
+            .orElse(request.request().notAfter()),
         slot.map(one -> new Parent(one.mandate().id(), one.mandate().request(), one.number())));
   }
 
