@@ -76,7 +76,7 @@ public final class StatusViews {
     DeviceProtocol.DeviceState state = device.state();
     return new StatusView.DeviceView(
         name,
-        halted.isPresent() ? "halted" : word(device),
+        halted.isPresent() ? "halted" : word(name, device),
         halted.orElse(""),
         state.keys(),
         state.engine(),
@@ -97,9 +97,9 @@ public final class StatusViews {
 
   /**
    * Returns a device's state. {@code no-shares} means that its guard disarmed it or its shares are
-   * damaged; its audit log says which.
+   * damaged; its audit log says which. A device of no key is up.
    */
-  private String word(Health.Device device) {
+  private String word(String name, Health.Device device) {
     if (!device.reachable()) {
       return "down";
     }
@@ -107,7 +107,8 @@ public final class StatusViews {
         || !device.state().ringHash().equals(ring.hash())) {
       return "record-differs";
     }
-    return device.state().keys().isEmpty() ? "no-shares" : "up";
+    boolean holdsKey = ring.keysOf(name).stream().anyMatch(key -> !key.deleted());
+    return holdsKey && device.state().keys().isEmpty() ? "no-shares" : "up";
   }
 
   private StatusView.AgentView agent(Ring.Agent agent, Health health) {

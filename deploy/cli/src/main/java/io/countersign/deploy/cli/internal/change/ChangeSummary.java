@@ -2,8 +2,10 @@ package io.countersign.deploy.cli.internal.change;
 
 import io.countersign.deploy.review.internal.ConfigurationDiff;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.CustodyEffects;
 import io.countersign.protocol.evidence.internal.SmallestSets;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,12 +21,23 @@ final class ChangeSummary {
     lines.add(
         "Record %s of ring %s will:".formatted(after.record().sequence(), after.record().ring()));
     ConfigurationDiff.between(before, after).lines().forEach(line -> lines.add("  " + line));
-    List<String> keys = affected(before, after);
+    Configuration committed = committed(after);
+    List<String> keys = affected(committed(before), committed);
     if (!keys.isEmpty()) {
       lines.add("Afterwards:");
-      keys.forEach(key -> lines.add("  key " + key + ": " + SmallestSets.of(after, key).text()));
+      keys.forEach(
+          key -> lines.add("  key " + key + ": " + SmallestSets.of(committed, key).text()));
     }
     return lines;
+  }
+
+  /** Returns a configuration as it will be once its resharings are done. */
+  private static Configuration committed(Configuration content) {
+    Configuration result = content;
+    for (Custody.Reshare order : content.policy().custody().reshares()) {
+      result = CustodyEffects.projected(result, order);
+    }
+    return result;
   }
 
   private static List<String> affected(Configuration before, Configuration after) {

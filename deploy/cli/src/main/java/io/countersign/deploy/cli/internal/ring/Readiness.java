@@ -67,7 +67,7 @@ public final class Readiness {
       missing.add(status.coordinator() + " (" + status.halted() + ")");
     }
     for (StatusView.DeviceView device : status.devices()) {
-      boolean ready = device.state().equals("up") && !device.keys().isEmpty();
+      boolean ready = device.state().equals("up");
       if (device.state().equals("revoked")) {
         continue;
       }
