@@ -135,14 +135,10 @@ public sealed interface ReshareMessage {
   /**
    * A target's partial signatures on the run's challenge. Only family {@code plain} needs them.
    *
-   * @param partials one for each row
+   * @param answer a partial signature and its proof for each row
    * @param signature over {@link Run#trial}
    */
-  record Trial(String device, List<Octets> partials, Octets signature) {
-    public Trial {
-      partials = List.copyOf(partials);
-    }
-  }
+  record Trial(String device, Octets answer, Octets signature) {}
 
   /** The reply to the last delivery for family {@code plain}. */
   record Tried(Octets order, int epoch, Octets run, Trial trial) implements ReshareMessage {}
@@ -150,7 +146,7 @@ public sealed interface ReshareMessage {
   /**
    * Asks a target of family {@code plain} to verify the trial signatures and then acknowledge.
    *
-   * @param trials of all targets, in the order of the header's keys
+   * @param trials one from each target
    */
   record Confirm(RunHeader header, List<Trial> trials) implements ReshareMessage, InRun {
     public Confirm {

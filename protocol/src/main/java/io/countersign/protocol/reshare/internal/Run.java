@@ -1,18 +1,34 @@
 package io.countersign.protocol.reshare.internal;
 
+import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.SubShareChannel;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Complained;
 import io.countersign.protocol.reshare.internal.ReshareMessage.Dealt;
 import io.countersign.protocol.reshare.internal.ReshareMessage.Deliver;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Trial;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Enc;
-import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.ReshareDealing;
+import io.countersign.protocol.thresholdrsa.ResharePlan;
+import io.countersign.protocol.thresholdrsa.Resharing;
+import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+import io.countersign.protocol.thresholdrsa.SecretList;
+import io.countersign.protocol.thresholdrsa.SubShares;
+import io.countersign.protocol.thresholdrsa.TrialSignature;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * One run of a resharing, with a header that was verified against the configuration record. It
@@ -22,14 +38,21 @@ public final class Run {
   private final Ring ring;
   private final ReshareOrder order;
   private final RunHeader header;
-  private final List<Integer> signers;
+  private final ResharePlan plan;
   private final Octets hash;
 
   private Run(Ring ring, ReshareOrder order, RunHeader header) {
     this.ring = ring;
     this.order = order;
     this.header = header;
-    this.signers = indices(order, header.sources());
+    this.plan =
+        ResharePlan.of(
+            order.source(),
+            indices(order, header.sources()),
+            header.row(),
+            order.family(),
+            order.threshold(),
+            header.epoch());
     this.hash = computeHash();
   }
 
@@ -111,22 +134,12 @@ public final class Run {
   private Octets computeHash() {
     Enc runId = new Enc().octets(order.id()).number(header.epoch());
     header.keys().forEach(key -> runId.text(key.device()).octets(key.key()));
-    Enc rows = new Enc();
-    order.phf().rows().forEach(rows::text);
-    Enc sources = new Enc();
-    signers.forEach(sources::number);
     Enc identities = new Enc();
     order.devices().forEach(device -> identities.octets(Octets.ofHex(device.identity()).sha256()));
     return new Enc()
         .text("trsa1/reshare")
-        .octets(order.source().keyId().octets())
+        .octets(plan.digest())
         .octets(runId.sha256())
-        .text(order.family().label())
-        .number(order.threshold().n())
-        .number(order.threshold().t())
-        .nested(rows)
-        .number(header.row())
-        .nested(sources)
         .nested(identities)
         .sha256();
   }
@@ -139,6 +152,10 @@ public final class Run {
     return header;
   }
 
+  public ResharePlan plan() {
+    return plan;
+  }
+
   /** Returns HR, the hash that binds every statement of the run to its header. */
   public Octets hash() {
     return hash;
@@ -146,7 +163,124 @@ public final class Run {
 
   /** Returns true if every row must make a trial signature before a device acknowledges. */
   public boolean needsTrial() {
-    return order.family() == Family.PLAIN;
+    return TrialSignature.isNeeded(order.family());
+  }
+
+  /**
+   * Splits a source's old share, encrypts the sub-shares to the header's keys, and signs the
+   * result.
+   *
+   * @param engine the engine that holds the share
+   */
+  public Dealt deal(KeyShare share, SecretArithmetic engine, UnaryOperator<Octets> identity) {
+    try (SubShares parts = new Resharing(plan, engine).deal(share)) {
+      List<Octets> ciphertexts = new ArrayList<>();
+      for (String target : header.targets()) {
+        try (SecretList subShares = parts.of(order.indexOf(target).orElseThrow())) {
+          ciphertexts.add(channel(parts.dealing(), target, engine).seal(subShares));
+        }
+      }
+      String source = order.key().device(share.device()).name();
+      Octets body = parts.dealing().encode(plan);
+      SignedDealing signed = SignedDealing.sign(hash, source, body, ciphertexts, identity);
+      return new Dealt(order.id(), header.epoch(), hash, signed, ciphertexts);
+    }
+  }
+
+  /** Returns the channel that carries a dealing's sub-shares to a target. */
+  public SubShareChannel channel(ReshareDealing dealing, String target, SecretArithmetic engine) {
+    Octets key = header.keys().get(position(target)).key();
+    return new SubShareChannel(
+        plan, hash, dealing, order.indexOf(target).orElseThrow(), key, engine);
+  }
+
+  /**
+   * Verifies all that is public about a source's reply.
+   *
+   * @throws CheckFailed {@code reshare:signature}, or as {@link #checked}
+   */
+  public void verify(String from, Dealt dealt) {
+    requireSigned(dealt.dealing());
+    if (!from.equals(dealt.dealing().source())
+        || !dealt.ciphertexts().stream()
+            .map(Octets::sha256)
+            .toList()
+            .equals(dealt.dealing().ciphertexts())) {
+      throw new CheckFailed("reshare:signature", from + " sent what it did not sign");
+    }
+    int length = SubShareChannel.sealedBytes(plan);
+    if (dealt.ciphertexts().stream().anyMatch(one -> one.length() != length)) {
+      throw new CheckFailed(
+          "reshare:length",
+          from + " sent a ciphertext that does not have " + length + " bytes",
+          order.key().indexOf(from).orElseThrow());
+    }
+    checked(dealt.dealing());
+  }
+
+  /**
+   * Decodes a signed dealing, and checks that it adds up to its source's old share.
+   *
+   * @throws CheckFailed {@code reshare:length}, {@code reshare:range} or {@code reshare:sum}
+   */
+  public ReshareDealing checked(SignedDealing signed) {
+    try {
+      ReshareDealing dealing = decode(signed);
+      new Resharing(plan, Engines.best()).check(dealing);
+      return dealing;
+    } catch (CheckFailed wrong) {
+      throw new CheckFailed(
+          wrong.check(), signed.source() + ": " + wrong.detail(), wrong.culprit().orElse(0));
+    }
+  }
+
+  private ReshareDealing decode(SignedDealing signed) {
+    int source = order.key().indexOf(signed.source()).orElseThrow();
+    return ReshareDealing.decode(plan, source, signed.body());
+  }
+
+  /**
+   * Returns the checked public data of the new sharing.
+   *
+   * @param dealings a verified one from each source
+   */
+  public PublicRecord sharing(List<SignedDealing> dealings) {
+    return new Resharing(plan, Engines.best()).record(dealings.stream().map(this::decode).toList());
+  }
+
+  /**
+   * Judges a target's complaint, without any secret.
+   *
+   * @param dealt the verified dealing of the accused source
+   * @return the name of the source if it sent a wrong sub-share, and otherwise that of the target
+   * @throws CheckFailed {@code reshare:signature} if the target did not sign this complaint
+   */
+  public String judge(String target, Complained complaint, Dealt dealt) {
+    String source = dealt.dealing().source();
+    Octets ciphertext = dealt.ciphertexts().get(position(target));
+    requireSigned(target, complaint(target, source, complaint.opening()), complaint.signature());
+    SubShareChannel channel = channel(decode(dealt.dealing()), target, Engines.best());
+    return channel.upholds(ciphertext, complaint.opening()) ? source : target;
+  }
+
+  /**
+   * Verifies that the new shares of every usable row make a signature.
+   *
+   * @param trials one from each target, in any order
+   * @throws CheckFailed {@code reshare:signature} or {@code reshare:trial}; a culprit is an index
+   *     of the new sharing
+   */
+  public void verifyTrials(PublicRecord sharing, List<Trial> trials) {
+    if (trials.size() != header.keys().size()
+        || !trials.stream().map(Trial::device).toList().containsAll(header.targets())) {
+      throw new CheckFailed("reshare:trial", "need one trial of each of " + header.targets());
+    }
+    Map<Integer, Octets> answers = new HashMap<>();
+    for (Trial trial : trials) {
+      requireSigned(trial.device(), trial(trial.device(), trial.answer()), trial.signature());
+      answers.put(order.indexOf(trial.device()).orElseThrow(), trial.answer());
+    }
+    new TrialSignature(sharing, Engines.best()).check(answers);
   }
 
   /** Returns the message that gives one target its part of a verified dealing. */
@@ -163,10 +297,8 @@ public final class Run {
   }
 
   /** Returns the bytes that a target signs for its trial partial signatures. */
-  public Octets trial(String target, List<Octets> partials) {
-    Enc statement = statement("countersign/reshare-trial", target);
-    partials.forEach(statement::octets);
-    return statement.toOctets();
+  public Octets trial(String target, Octets answer) {
+    return statement("countersign/reshare-trial", target).octets(answer).toOctets();
   }
 
   private Enc statement(String kind, String device) {
@@ -191,6 +323,12 @@ public final class Run {
       throw new CheckFailed(
           "reshare:signature",
           "'" + Name.printable(source) + "' did not sign this dealing as a source of this run");
+    }
+  }
+
+  private void requireSigned(String device, Octets statement, Octets signature) {
+    if (!Statements.isSigned(ring, device, statement, signature)) {
+      throw new CheckFailed("reshare:signature", device + " did not sign this for this run");
     }
   }
 

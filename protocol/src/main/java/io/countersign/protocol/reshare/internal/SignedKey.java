@@ -1,5 +1,6 @@
 package io.countersign.protocol.reshare.internal;
 
+import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.thresholdrsa.Enc;
@@ -20,7 +21,17 @@ public record SignedKey(String device, Octets key, Octets signature) {
   /** Returns true if the device is a target of the order, and signed this key for this run. */
   public boolean isValid(Ring ring, ReshareOrder order, int epoch) {
     return order.indexOf(device).isPresent()
+        && isPoint()
         && Statements.isSigned(ring, device, signed(order, epoch, device, key), signature);
+  }
+
+  private boolean isPoint() {
+    try {
+      IdentityPublicKey.fromSpki(key.toByteArray());
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
   }
 
   private static Octets signed(ReshareOrder order, int epoch, String device, Octets key) {
