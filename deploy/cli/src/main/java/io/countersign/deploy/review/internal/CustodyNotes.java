@@ -26,12 +26,43 @@ final class CustodyNotes {
   static List<Change> between(Configuration before, Configuration after) {
     CustodyNotes notes = new CustodyNotes(before.policy().custody(), after.policy().custody());
     for (KeyRecord key : after.keyRecords()) {
+      before.key(key.name()).ifPresent(last -> notes.ended(last, key));
       notes.resharing(key);
       notes.unlock(key.name());
       notes.custodians(key);
     }
     notes.devices();
     return notes.notes;
+  }
+
+  /** Tells a commit from a cancellation: both remove the order. */
+  private void ended(KeyRecord last, KeyRecord key) {
+    String name = key.name();
+    if (!last.families().equals(key.families())) {
+      String mult =
+          last.families().containsKey(Family.MULT.label()) ? ", family mult included" : "";
+      List<String> details = new ArrayList<>();
+      addStale(details, last);
+      note(
+          "key",
+          name,
+          "key %s has new shares, and the former ones are destroyed%s".formatted(name, mult),
+          details);
+    } else if (was.reshare(name).isPresent() && is.reshare(name).isEmpty()) {
+      note(
+          "key",
+          name,
+          "the resharing of key " + name + " is cancelled, and its shares stay valid",
+          List.of());
+    }
+  }
+
+  private void addStale(List<String> details, KeyRecord key) {
+    List<String> stale =
+        copiesWith(key).stream().map(c -> c.kind() + " " + c.id() + " of " + c.party()).toList();
+    if (!stale.isEmpty()) {
+      details.add("these become stale, so make new ones afterwards: " + String.join(", ", stale));
+    }
   }
 
   private void resharing(KeyRecord key) {
@@ -59,11 +90,7 @@ final class CustodyNotes {
           "its shares of family mult are destroyed for good; mode serial then uses the new shares,"
               + " and gives the same signatures");
     }
-    List<String> stale =
-        copiesWith(key).stream().map(c -> c.kind() + " " + c.id() + " of " + c.party()).toList();
-    if (!stale.isEmpty()) {
-      details.add("these become stale, so make new ones afterwards: " + String.join(", ", stale));
-    }
+    addStale(details, key);
     String when = ordered ? "is then reshared" : "is then refreshed on schedule";
     note("key", name, "key " + name + " " + when + ", with no further approval", details);
   }

@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.lang.reflect.InvocationTargetException;
@@ -101,6 +102,22 @@ class ConfigurationDiffTest {
             "with no further approval",
             "family mult are destroyed for good",
             "become stale, so make new ones afterwards: backup b-device-1 of device-1");
+  }
+
+  @Test
+  void aCommitAndACancellationReadDifferently() {
+    Ring ring = MADE.freshRing();
+    new TestPeople(MADE).take(ring, RingChange.of(ring).refresh("main"));
+    Configuration ordered = ring.configuration();
+    assertThat(lines(ring, RingChange.of(ring).revoke("device-3")))
+        .contains("the resharing of key main is cancelled, and its shares stay valid");
+
+    new TestResharing(MADE).commit(ring, "main");
+    assertThat(ConfigurationDiff.between(ordered, ring.configuration()).lines())
+        .contains(
+            "change epoch of key main: 1 (was none)",
+            "key main has new shares, and the former ones are destroyed, family mult included")
+        .noneMatch(line -> line.contains("cancelled"));
   }
 
   @Test
