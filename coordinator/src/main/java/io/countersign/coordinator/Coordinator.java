@@ -13,6 +13,7 @@ import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.combine.CombineRunner;
+import io.countersign.coordinator.internal.custody.CustodyInput;
 import io.countersign.coordinator.internal.entity.FairLimiter;
 import io.countersign.coordinator.internal.entity.IdSearch;
 import io.countersign.coordinator.internal.entity.InboundRouter;
@@ -26,6 +27,7 @@ import io.countersign.coordinator.internal.event.EvidenceWriter;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
+import io.countersign.coordinator.internal.node.CustodyActor;
 import io.countersign.coordinator.internal.node.HealthMonitor;
 import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.node.VetoForwarder;
@@ -55,7 +57,7 @@ import java.util.Set;
  * The guardian (top-level) actor of a coordinator. It runs one actor per request ({@link
  * RequestActors}) and resumes the unfinished ones when it starts to serve (I6). Its other children
  * are {@link SecureChannel} for network traffic, {@link HealthMonitor}, {@link ConfigDistributor},
- * {@link AuditWriter} and {@link TokenStore}.
+ * {@link CustodyActor}, {@link AuditWriter} and {@link TokenStore}.
  *
  * <p>If the audit log cannot be written, pending actions are dropped and the coordinator halts: see
  * {@link HaltedCoordinator} (I7).
@@ -79,6 +81,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final GroupCommitter log;
   private final ActorRef<AuditWriter.Message> auditWriter;
   private final ActorRef<ConfigDistributor.Message> distributor;
+  private final ActorRef<CustodyActor.Message> custody;
   private final InboundRouter arrivals;
   private final RequestServices parts;
   private final TokenCache tokens;
@@ -86,6 +89,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final RequestActors<Message> requests;
   private final MandateRouter<Message> mandates;
   private final IdSearch search;
+  private boolean recovered;
 
   private Coordinator(
       ActorContext<Message> context,
@@ -136,7 +140,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             + OpenRequests.ADMIN_PLACES_IN_ALL
             + limits.recoveries()
             + NoticeLog.MAX_PENDING
-            + 1;
+            + 2;
     this.log = GroupCommitter.start(auditLog.log(), most);
     CaService.get(context.getSystem()).auditTo(log);
     Counters counters = new Counters();
@@ -147,8 +151,19 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         context.spawn(ConfigDistributor.create(setup, log, channel, fromDistributor), "registrar");
     ActorRef<VetoForwarder.Message> vetoes =
         context.spawn(VetoForwarder.create(setup, board, channel), "vetoes");
+    var custodyParts =
+        new CustodyActor.Parts(
+            monotonicClock,
+            board,
+            log,
+            channel,
+            distributor,
+            auditWriter,
+            context.messageAdapter(CustodyActor.Notice.class, InternalMessage.FromCustody::new));
+    this.custody = context.spawn(CustodyActor.create(setup, custodyParts), "custody");
     this.arrivals =
-        new InboundRouter(ring, index, monitor, auditWriter, distributor, vetoes, context.getLog());
+        new InboundRouter(
+            ring, index, monitor, auditWriter, distributor, vetoes, custody, context.getLog());
     CombineRunner combining =
         new CombineRunner(
             context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMBINING)));
@@ -235,12 +250,14 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.FindIds.class, this::onFindIds)
         .onMessage(CoordinatorCommand.AskTokens.class, this::onAskTokens)
         .onMessage(CoordinatorCommand.GetStatus.class, this::onStatus)
+        .onMessage(CoordinatorCommand.GetCustody.class, this::onGetCustody)
         .onMessage(CoordinatorCommand.Refused.class, this::onRefused)
         .onMessage(InternalMessage.FromChannel.class, m -> onChannelNotice(m.notice()))
-        .onMessage(InternalMessage.FromRequest.class, m -> onRequestNotice(m.notice()))
+        .onMessage(InternalMessage.FromRequest.class, this::onFromRequest)
+        .onMessage(InternalMessage.FromCustody.class, m -> onCustodyNotice(m.notice()))
         .onMessage(InternalMessage.FromDistributor.class, m -> onDistributorNotice(m.notice()))
-        .onMessage(InternalMessage.Supervision.class, m -> requests.onSignal(m.signal()))
-        .onMessage(InternalMessage.HealthChanged.class, m -> requests.wakeAll())
+        .onMessage(InternalMessage.Supervision.class, this::onSupervision)
+        .onMessage(InternalMessage.HealthChanged.class, m -> wakeAll())
         .onMessage(InternalMessage.LogLost.class, m -> halt(m.cause(), List.of()))
         .onAnyMessage(
             m -> {
@@ -301,6 +318,37 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
                     TokenStore.LogFailed.class, m -> new InternalMessage.LogLost(m.cause())));
     tokens.open(getContext().spawn(TokenStore.create(book), "tokens"));
     requests.recover(directory);
+    reportRecovery();
+  }
+
+  /** Lets resharing begin once this coordinator serves and has read its journal. */
+  private void reportRecovery() {
+    if (!recovered && board.isServing() && index.isRecovered()) {
+      recovered = true;
+      custody.tell(new CustodyActor.Take(new CustodyInput.Recovered()));
+    }
+  }
+
+  private Behavior<Message> wakeAll() {
+    custody.tell(new CustodyActor.Take(new CustodyInput.Tick()));
+    return requests.wakeAll();
+  }
+
+  private Behavior<Message> onSupervision(InternalMessage.Supervision message) {
+    Behavior<Message> next = requests.onSignal(message.signal());
+    reportRecovery();
+    return next;
+  }
+
+  private Behavior<Message> onFromRequest(InternalMessage.FromRequest message) {
+    Behavior<Message> next = onRequestNotice(message.notice());
+    reportRecovery();
+    return next;
+  }
+
+  private Behavior<Message> onGetCustody(CoordinatorCommand.GetCustody message) {
+    custody.tell(new CustodyActor.Show(message.replyTo()));
+    return Behaviors.same();
   }
 
   private Behavior<Message> onTakeRecord(CoordinatorCommand.TakeRecord message) {
@@ -399,6 +447,9 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
       return mandates.onUseAdmitted(m);
     } else if (notice instanceof RequestNotice.UseChanged m) {
       return mandates.onUseChanged(m);
+    } else if (notice instanceof RequestNotice.RecordRequested m) {
+      custody.tell(new CustodyActor.Take(new CustodyInput.RecordRequested(m.state(), m.view())));
+      return Behaviors.same();
     } else if (notice instanceof RequestNotice.ConfigSigned m) {
       distributor.tell(
           new ConfigDistributor.Offer(m.record(), getContext().getSystem().ignoreRef()));
@@ -411,8 +462,19 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   private Behavior<Message> onDistributorNotice(ConfigDistributor.Notice notice) {
     if (notice instanceof ConfigDistributor.Applied) {
-      return requests.wakeAll();
+      return wakeAll();
     } else if (notice instanceof ConfigDistributor.LogFailed m) {
+      return halt(m.cause(), List.of());
+    }
+    throw new IllegalStateException("no handler for " + notice.getClass());
+  }
+
+  private Behavior<Message> onCustodyNotice(CustodyActor.Notice notice) {
+    if (notice instanceof CustodyActor.Submit m) {
+      return requests.onSubmit(
+          new CoordinatorCommand.Submit(
+              m.request(), m.content(), getContext().getSystem().ignoreRef()));
+    } else if (notice instanceof CustodyActor.LogFailed m) {
       return halt(m.cause(), List.of());
     }
     throw new IllegalStateException("no handler for " + notice.getClass());

@@ -154,6 +154,14 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
   /** Asks which configuration record format each node can read. Unknown nodes are omitted. */
   record GetFormatVersions(ActorRef<Map<String, Integer>> replyTo) implements CoordinatorCommand {}
 
+  /**
+   * Asks for the state of the keys' shares and of pending resharings. The reply is {@link Shares}.
+   */
+  record GetCustody(ActorRef<Reply> replyTo) implements CoordinatorCommand {}
+
+  /** The reply to {@link GetCustody}. */
+  record Shares(CustodyView view) implements Reply {}
+
   /** Asks for the metrics counted since this coordinator started. */
   record GetTally(ActorRef<CountsView> replyTo) implements CoordinatorCommand {}
 

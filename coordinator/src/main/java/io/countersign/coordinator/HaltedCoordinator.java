@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.coordinator.Coordinator.Message;
 import io.countersign.coordinator.internal.entity.RequestNotice;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
+import io.countersign.coordinator.internal.node.CustodyActor;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.internal.node.HaltedState;
 import io.countersign.protocol.log.GroupCommitter;
@@ -76,6 +77,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(CoordinatorCommand.ShowChains.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.Decide.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.Cancel.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.GetCustody.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.FindIds.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.AskTokens.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.TakeRecord.class, m -> refuse(m.replyTo()))
@@ -85,6 +87,12 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
             InternalMessage.FromDistributor.class,
             m ->
                 m.notice() instanceof ConfigDistributor.LogFailed failed
+                    ? onLogLost(failed.cause())
+                    : this)
+        .onMessage(
+            InternalMessage.FromCustody.class,
+            m ->
+                m.notice() instanceof CustodyActor.LogFailed failed
                     ? onLogLost(failed.cause())
                     : this)
         .onMessageEquals(InternalMessage.Retry.DUE, this::onTry)

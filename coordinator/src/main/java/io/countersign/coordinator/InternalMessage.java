@@ -3,6 +3,7 @@ package io.countersign.coordinator;
 import io.countersign.coordinator.internal.entity.RequestActors;
 import io.countersign.coordinator.internal.entity.RequestNotice;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
+import io.countersign.coordinator.internal.node.CustodyActor;
 import io.countersign.coordinator.internal.node.SecureChannel;
 
 /**
@@ -18,6 +19,9 @@ sealed interface InternalMessage extends Coordinator.Message {
 
   /** The outcome of applying a configuration record. */
   record FromDistributor(ConfigDistributor.Notice notice) implements InternalMessage {}
+
+  /** A request or failure of the resharing actor. */
+  record FromCustody(CustodyActor.Notice notice) implements InternalMessage {}
 
   /** A timer or termination message of the request actors. */
   record Supervision(RequestActors.Signal signal) implements InternalMessage {}

@@ -1,8 +1,10 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.internal.custody.CustodyEffect;
 import io.countersign.coordinator.internal.entity.RequestNotice;
 import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
+import io.countersign.coordinator.internal.node.CustodyActor;
 import io.countersign.coordinator.internal.node.HealthMonitor;
 import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.node.VetoForwarder;
@@ -34,6 +36,7 @@ class GuardianHandlersTest {
   void theGuardianHandlesEveryNotice() {
     Handlers.in(Coordinator.class, "onChannelNotice").assertCover(SecureChannel.Notice.class);
     Handlers.in(Coordinator.class, "onRequestNotice").assertCover(RequestNotice.class);
+    Handlers.in(Coordinator.class, "onCustodyNotice").assertCover(CustodyActor.Notice.class);
     Handlers.in(Coordinator.class, "onDistributorNotice")
         .assertCover(ConfigDistributor.Notice.class);
   }
@@ -46,6 +49,8 @@ class GuardianHandlersTest {
     Handlers.in(ConfigDistributor.class, "createReceive")
         .assertCover(ConfigDistributor.Message.class);
     Handlers.in(VetoForwarder.class, "createReceive").assertCover(VetoForwarder.Message.class);
+    Handlers.in(CustodyActor.class, "createReceive").assertCover(CustodyActor.Message.class);
+    Handlers.in(CustodyActor.class, "carryOut").assertCover(CustodyEffect.class);
     Handlers.in(TokenStore.class, "commandHandler").assertCover(TokenStore.Message.class);
   }
 }

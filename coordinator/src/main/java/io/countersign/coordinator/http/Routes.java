@@ -208,6 +208,7 @@ final class Routes {
                 onGet(
                     () ->
                         ask(requester).thenApply(status -> ok(PolicyDetails.json(status, ring))))),
+        path("custody", () -> onGet(this::custody)),
         path("metrics", () -> onGet(() -> metrics(requester))),
         path("health", () -> onGet(() -> health(requester))),
         path("certificates", () -> get(() -> complete(ok(CertificateView.of(ring))))),
@@ -281,6 +282,12 @@ final class Routes {
 
   private CompletionStage<HttpResponse> formats() {
     return asker.ask(CoordinatorCommand.GetFormatVersions::new).thenApply(RecordRoutes::formats);
+  }
+
+  private CompletionStage<HttpResponse> custody() {
+    return asker
+        .ask(CoordinatorCommand.GetCustody::new)
+        .thenApply(reply -> ok(((CoordinatorCommand.Shares) reply).view()));
   }
 
   private CompletionStage<HttpResponse> health(String requester) {

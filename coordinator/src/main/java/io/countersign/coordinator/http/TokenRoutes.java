@@ -44,6 +44,7 @@ final class TokenRoutes {
           "records",
           "formats",
           "status",
+          "custody",
           "metrics",
           "health",
           "openapi.json");

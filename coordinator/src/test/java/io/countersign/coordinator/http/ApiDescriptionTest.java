@@ -113,6 +113,7 @@ class ApiDescriptionTest {
     calls.put("certificates", () -> api.send("/v1/certificates", "", ""));
     calls.put("formats", () -> api.send("/v1/formats", "", ""));
     calls.put("status", () -> api.send("/v1/status", "", ""));
+    calls.put("custody", () -> api.send("/v1/custody", "", ""));
     calls.put("metrics", () -> api.send("/v1/metrics", "", ""));
     calls.put("health", () -> api.send("/v1/health", "", ""));
     calls.put("description", () -> api.send("/v1/openapi.json", "", ""));

@@ -1,8 +1,10 @@
 package io.countersign.coordinator.internal.entity;
 
 import akka.actor.typed.ActorRef;
+import io.countersign.coordinator.internal.custody.CustodyInput;
 import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
+import io.countersign.coordinator.internal.node.CustodyActor;
 import io.countersign.coordinator.internal.node.HealthMonitor;
 import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.protocol.evidence.Ring;
@@ -18,7 +20,7 @@ import org.slf4j.Logger;
 
 /**
  * Routes messages from other nodes to the request that they concern, the health monitor, the audit
- * writer or the configuration distributor. Runs on the guardian's thread.
+ * writer, the configuration distributor or the resharing actor. Runs on the guardian's thread.
  */
 public record InboundRouter(
     Ring ring,
@@ -27,6 +29,7 @@ public record InboundRouter(
     ActorRef<AuditWriter.Message> auditWriter,
     ActorRef<ConfigDistributor.Message> distributor,
     ActorRef<VetoForwarder.Message> vetoes,
+    ActorRef<CustodyActor.Message> custody,
     Logger log) {
 
   /** Routes one decrypted, authenticated message. */
@@ -46,6 +49,9 @@ public record InboundRouter(
       onHead(from, told.head());
     } else if (message instanceof DeviceProtocol.Vetoed vetoed) {
       vetoes.tell(new VetoForwarder.Answered(vetoed.request(), from));
+    } else if (message instanceof DeviceProtocol.Reshare reply) {
+      monitor.tell(new HealthMonitor.Heard(from));
+      custody.tell(new CustodyActor.Take(new CustodyInput.FromDevice(from, reply)));
     } else if (message instanceof DeviceProtocol.Refused refused && refused.attempt() == 0) {
       onVetoRefused(from, refused);
     } else if (message instanceof ServerProtocol server) {
@@ -101,7 +107,8 @@ public record InboundRouter(
   /** Ends the resending of a veto, unless the device may accept it later. */
   private void onVetoRefused(String device, DeviceProtocol.Refused refused) {
     Refusal.Code code = refused.refusal().code();
-    if (code != Refusal.Code.BUSY && code != Refusal.Code.NOT_READY) {
+    boolean isVeto = refused.request().length() > 0; // Resharing messages name no request.
+    if (isVeto && code != Refusal.Code.BUSY && code != Refusal.Code.NOT_READY) {
       log.warn(
           "{} rejects the veto of request {}: {}",
           device,

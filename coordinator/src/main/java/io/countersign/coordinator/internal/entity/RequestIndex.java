@@ -108,11 +108,10 @@ public final class RequestIndex {
    */
   List<Octets> nextToRecover() {
     List<Octets> next = new ArrayList<>();
-    if (recovering.isEmpty() && toRecover.isEmpty() && !toRemember.isEmpty()) {
-      toRecover.add(toRemember.remove());
-    }
-    while (recovering.size() < limits.recoveries() && !toRecover.isEmpty()) {
-      Octets id = toRecover.remove();
+    while (toRecover.isEmpty()
+        ? recovering.isEmpty() && !toRemember.isEmpty()
+        : recovering.size() < limits.recoveries()) {
+      Octets id = (toRecover.isEmpty() ? toRemember : toRecover).remove();
       if (!running.containsKey(id)) {
         recovering.add(id);
         next.add(id);
@@ -189,6 +188,11 @@ public final class RequestIndex {
   /** Returns true until every open request of the journal is recovered. */
   boolean isReading() {
     return !unread.isEmpty();
+  }
+
+  /** Returns true once the open and the recently ended requests of the journal have been read. */
+  public boolean isRecovered() {
+    return !isReading() && recovering.isEmpty() && toRemember.isEmpty();
   }
 
   Collection<Octets> openIds() {
@@ -306,7 +310,8 @@ public final class RequestIndex {
    * so that a flood from one hides no other.
    */
   public List<RequestView> inbox(String agent, Ring ring, int max) {
-    Predicate<RequestView> concerns = view -> ResolvedRequest.concerns(agent, view.key(), ring);
+    Predicate<RequestView> concerns =
+        view -> ResolvedRequest.concerns(agent, view.key(), view.requester(), ring);
     Map<List<String>, Integer> taken = new HashMap<>();
     Map<Integer, List<RequestView>> turns = new TreeMap<>();
     for (RequestView view :

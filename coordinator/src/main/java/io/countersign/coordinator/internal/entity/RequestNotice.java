@@ -31,6 +31,9 @@ public sealed interface RequestNotice {
       Octets id, ActorRef<RequestCommand> actor, List<ActorRef<CoordinatorCommand.Reply>> clients)
       implements RequestNotice {}
 
+  /** The state of a request for a configuration record. It precedes its {@link Updated}. */
+  record RecordRequested(RequestState state, RequestView view) implements RequestNotice {}
+
   /** The request produced a signed configuration record, which must now be applied (I3). */
   record ConfigSigned(String record) implements RequestNotice {}
 

@@ -13,6 +13,7 @@ import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.request.RequestViews;
 import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.util.List;
@@ -88,6 +89,9 @@ final class RequestPublisher {
           stored.isOpen() || stored.isMandate()
               ? stored.resolved().content().map(Octets::length).orElse(0)
               : 0;
+      if (SigningRule.isRingRecord(stored.resolved().request())) {
+        parts.parent().tell(new RequestNotice.RecordRequested(stored, view));
+      }
       parts.parent().tell(new RequestNotice.Updated(id, view, bytes));
     }
   }

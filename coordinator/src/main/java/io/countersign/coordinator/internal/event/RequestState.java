@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -171,8 +172,10 @@ public record RequestState(
         || event instanceof RequestEvent.Expired)) {
       throw new IllegalStateException("no handler for " + event.getClass());
     }
+    // An automatic record that was not signed is requested again, so its document stays.
+    boolean automatic = AutomaticRecord.isDeclared(ring, resolved().request());
     return new RequestState(
-        request.map(resolved -> resolved.after(event)),
+        automatic ? request : request.map(resolved -> resolved.after(event)),
         accepted,
         approvals,
         declined,

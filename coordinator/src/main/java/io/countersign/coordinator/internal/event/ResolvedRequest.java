@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
@@ -132,12 +133,16 @@ public final class ResolvedRequest {
 
   /** Returns true if the agent may approve this request. */
   public boolean concerns(String agent, Ring ring) {
-    return concerns(agent, key.name(), ring);
+    return concerns(agent, key.name(), request().requester(), ring);
   }
 
-  /** Returns true if the agent may approve for a key. Other agents do not even see its requests. */
-  public static boolean concerns(String agent, String key, Ring ring) {
-    return ring.registrations(agent).stream().anyMatch(a -> a.keys().contains(key));
+  /**
+   * Returns true if the agent may approve for a key. Other agents do not even see its requests, and
+   * nobody is shown a coordinator's request for an automatic record.
+   */
+  public static boolean concerns(String agent, String key, String requester, Ring ring) {
+    return ring.party(requester).filter(party -> party.role() == Role.COORDINATOR).isEmpty()
+        && ring.registrations(agent).stream().anyMatch(a -> a.keys().contains(key));
   }
 
   /**

@@ -6,6 +6,7 @@
  *   <li>{@code SecureChannel} opens and seals envelopes and tracks {@code NodeVersions}.
  *   <li>{@code HealthMonitor} probes the nodes and relays log heads.
  *   <li>{@code ConfigDistributor} applies configuration records and sends them to the nodes.
+ *   <li>{@code CustodyActor} runs the driver of resharing.
  *   <li>{@code VetoForwarder} sends the vetoes in its {@code VetoQueue} to the devices.
  *   <li>{@code AuditWriter} logs rejected input and other nodes' log heads.
  * </ul>

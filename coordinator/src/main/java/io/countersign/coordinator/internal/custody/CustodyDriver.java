@@ -1,0 +1,176 @@
+package io.countersign.coordinator.internal.custody;
+
+import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.internal.health.Health;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.reshare.internal.ReshareMessage;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.WireException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The state machine that carries out the ring's pending resharings. The same inputs in the same
+ * contexts give the same effects. Not thread-safe.
+ *
+ * <p>Orders run side by side, and those that finish together share one automatic record. The admin
+ * key is committed with or after the other ordered keys. A scheduled or catch-up refresh gives way
+ * to any open request for a record, which its own record would make obsolete.
+ */
+public final class CustodyDriver {
+  /** The interval at which the driver needs a {@link CustodyInput.Tick}. */
+  public static final Duration TICK = Duration.ofMillis(500);
+
+  /**
+   * The surroundings of one step.
+   *
+   * @param ring a {@link Ring#snapshot}
+   * @param monotonicNow for deadlines and pauses, on the same clock as the health
+   */
+  public record Context(Ring ring, Health health, Instant wallClock, Instant monotonicNow) {}
+
+  private final RecordSigning record;
+  private final Receipts receipts = new Receipts();
+  private Map<Octets, OrderProgress> orders = Map.of();
+  private boolean recovered;
+
+  /**
+   * Creates the driver of one life of a coordinator.
+   *
+   * @param identity the coordinator's identity key; {@link CustodyEffect.Compute} jobs use it too
+   */
+  public CustodyDriver(String coordinator, Jws.Signer identity) {
+    this.record = new RecordSigning(coordinator, identity);
+  }
+
+  /** Takes one step, and returns its effects. */
+  public List<CustodyEffect> step(CustodyInput input, Context context) {
+    Turn turn = new Turn(context);
+    update(turn);
+    take(turn, input);
+    if (recovered) {
+      record.settle(turn);
+      receipts.ask(turn);
+      for (OrderProgress order : orders.values()) {
+        order.settle(turn, !record.isBusy() && !givesWay(order));
+      }
+      commit(turn);
+    }
+    return turn.effects();
+  }
+
+  private void update(Turn turn) {
+    Map<Octets, OrderProgress> pending = new LinkedHashMap<>();
+    for (ReshareOrder order : ReshareOrder.pending(turn.ring(), turn.wallClock())) {
+      OrderProgress known = orders.get(order.id());
+      if (known != null) {
+        known.update(turn, order);
+      }
+      pending.put(order.id(), known != null ? known : new OrderProgress(order));
+    }
+    orders = pending;
+    receipts.update(turn);
+  }
+
+  private void take(Turn turn, CustodyInput input) {
+    if (input instanceof CustodyInput.Recovered) {
+      recovered = true;
+      receipts.startWaiting(turn);
+    } else if (input instanceof CustodyInput.FromDevice m) {
+      onReply(turn, m);
+    } else if (input instanceof CustodyInput.RecordRequested m) {
+      record.on(turn, m);
+    } else if (input instanceof CustodyInput.Checked m) {
+      orders.values().forEach(order -> order.on(turn, m));
+    } else if (input instanceof CustodyInput.Drafted m) {
+      record.on(turn, m);
+      if (m.document().isEmpty()) {
+        orders.values().stream()
+            .filter(order -> m.orders().contains(order.order().id()))
+            .forEach(order -> order.fail(turn, "no record can commit it: " + m.problem()));
+      }
+    } else if (!(input instanceof CustodyInput.Tick)) {
+      throw new IllegalStateException("no handler for " + input.getClass());
+    }
+  }
+
+  private void onReply(Turn turn, CustodyInput.FromDevice reply) {
+    ReshareMessage message;
+    try {
+      message = ReshareMessage.of(reply.message());
+    } catch (WireException e) {
+      turn.effect(new CustodyEffect.Unreadable(e.check(), reply.device() + ": " + e.getMessage()));
+      return;
+    }
+    OrderProgress order = orders.get(message.order());
+    if (message instanceof ReshareMessage.Destroyed destroyed) {
+      receipts.on(turn, reply.device(), destroyed.receipt());
+    } else if (order != null) {
+      order.on(turn, reply.device(), message);
+    }
+  }
+
+  private void commit(Turn turn) {
+    if (orders.values().stream().anyMatch(order -> order.isAdvancing(turn))) {
+      return;
+    }
+    List<AutomaticRecord.Commit> commits =
+        orders.values().stream()
+            .filter(order -> !givesWay(order) && precedingKeys(order).isEmpty())
+            .flatMap(order -> order.result().stream())
+            .toList();
+    List<String> departures = receipts.departures(turn);
+    if (!commits.isEmpty() || !departures.isEmpty()) {
+      record.begin(turn, commits, departures);
+    }
+  }
+
+  private boolean givesWay(OrderProgress order) {
+    return !order.order().isExplicit() && record.isContested();
+  }
+
+  /** Returns the unfinished keys for which a finished order of the admin key waits. */
+  private List<String> precedingKeys(OrderProgress admin) {
+    if (!admin.order().name().equals(RingRecord.SWA) || admin.result().isEmpty()) {
+      return List.of();
+    }
+    return orders.values().stream()
+        .filter(other -> other.order().isExplicit() && other.result().isEmpty())
+        .map(other -> other.order().name())
+        .toList();
+  }
+
+  /** Describes the state after a step. Pass that step's context. */
+  public CustodyView view(Context context) {
+    Turn turn = new Turn(context);
+    Ring ring = context.ring();
+    return new CustodyView(
+        ring.sequence(),
+        receipts.view(ring),
+        orders.values().stream().map(order -> order.view(turn, hold(turn, order))).toList(),
+        ring.policy().custody().leaving());
+  }
+
+  private Optional<OrderViews.Stage> hold(Turn turn, OrderProgress order) {
+    if (!recovered) {
+      return Optional.of(OrderViews.Stage.waiting(false, "the coordinator reads its journal"));
+    }
+    if (record.isBusy()) {
+      return Optional.of(record.stage(turn));
+    }
+    if (givesWay(order)) {
+      return Optional.of(OrderViews.Stage.waiting(false, "a request for another record is open"));
+    }
+    List<String> first = precedingKeys(order);
+    String note = "the admin key is committed after " + String.join(", ", first);
+    return first.isEmpty() ? Optional.empty() : Optional.of(OrderViews.Stage.waiting(false, note));
+  }
+}

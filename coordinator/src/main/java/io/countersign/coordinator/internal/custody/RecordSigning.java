@@ -1,0 +1,215 @@
+package io.countersign.coordinator.internal.custody;
+
+import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drafts an automatic record, and has it signed and applied. It never drafts a second record for
+ * one number: a device that gave a partial signature signs no other, so the ring could be left
+ * unable to sign that number. Instead it requests the same document again, which after a restart it
+ * takes from the journal, until any record with that number is in force.
+ */
+final class RecordSigning {
+  /** Validity of one request, and so the longest that a vote for it blocks other records. */
+  static final Duration VALIDITY = Duration.ofHours(1);
+
+  private static final Duration REPEAT = Duration.ofSeconds(2);
+
+  /** An automatic record on its way, with the state of its requests. */
+  private static final class Draft {
+    private final long sequence;
+    private final Octets document;
+    private final Map<String, RequestView> open = new TreeMap<>();
+    private @Nullable SignedRequest unconfirmed;
+    private @Nullable String signed;
+    private Instant next = Instant.MIN;
+    private int failures;
+    private String refusal = "";
+
+    Draft(long sequence, Octets document) {
+      this.sequence = sequence;
+      this.document = document;
+    }
+  }
+
+  private final String coordinator;
+  private final Jws.Signer identity;
+
+  /** The ids of requesters' open requests for a record. */
+  private final Set<String> others = new HashSet<>();
+
+  private @Nullable Draft draft;
+  private boolean drafting;
+  private int failedDrafts;
+  private Instant draftNotBefore = Instant.MIN;
+
+  RecordSigning(String coordinator, Jws.Signer identity) {
+    this.coordinator = coordinator;
+    this.identity = identity;
+  }
+
+  void on(Turn turn, CustodyInput.RecordRequested changed) {
+    RequestState state = changed.state();
+    RequestView view = changed.view();
+    if (!AutomaticRecord.isDeclared(turn.ring(), state.resolved().request())) {
+      others.remove(view.id());
+      if (state.isOpen()) {
+        others.add(view.id());
+      }
+      return;
+    }
+    // A standby may read requests before it has the records that precede them.
+    long sequence = Long.parseLong(view.name().split("-", -1)[1]);
+    if (sequence <= turn.ring().sequence() || (draft != null && sequence < draft.sequence)) {
+      return;
+    }
+    Octets document = state.resolved().content().orElseThrow();
+    Draft known =
+        draft != null && draft.document.equals(document) ? draft : new Draft(sequence, document);
+    draft = known;
+    if (known.unconfirmed != null && known.unconfirmed.id().equals(state.resolved().id())) {
+      known.unconfirmed = null;
+    }
+    if (state.isOpen()) {
+      known.open.put(view.id(), view);
+      return;
+    }
+    boolean wasOpen = known.open.remove(view.id()) != null;
+    Optional<String> signed = state.signature().flatMap(state.resolved()::ringRecord);
+    if (signed.isPresent()) {
+      known.signed = signed.get();
+      known.next = turn.now().plus(REPEAT); // The request has just offered it.
+    } else {
+      known.refusal = view.state().equals(RequestView.REFUSED) ? view.reason() : "";
+      known.failures += wasOpen || known.failures == 0 ? 1 : 0;
+      known.next = turn.pauseAfter(known.failures);
+    }
+  }
+
+  void on(Turn turn, CustodyInput.Drafted drafted) {
+    drafting = false;
+    if (drafted.document().isEmpty()) {
+      draftNotBefore = turn.pauseAfter(++failedDrafts);
+      turn.log("automatic-record-refused", Map.of("reason", drafted.problem()));
+    } else if (draft == null) {
+      failedDrafts = 0;
+      draft = new Draft(drafted.sequence(), drafted.document().get());
+    }
+  }
+
+  /** Drops a draft whose number is taken, and repeats what is due for any other. */
+  void settle(Turn turn) {
+    if (draft != null && draft.sequence <= turn.ring().sequence()) {
+      draft = null;
+    }
+    Draft current = draft;
+    if (current == null || turn.now().isBefore(current.next)) {
+      return;
+    }
+    if (current.signed != null) {
+      turn.effect(new CustodyEffect.Apply(current.signed));
+    } else if (current.open.isEmpty()) {
+      SignedRequest request = current.unconfirmed;
+      if (request == null || request.request().notAfter() < turn.wallClock().getEpochSecond()) {
+        byte[] document = current.document.toByteArray();
+        request =
+            AutomaticRecord.request(
+                turn.ring(), document, coordinator, identity, turn.wallClock(), VALIDITY);
+        current.unconfirmed = request;
+      }
+      turn.effect(new CustodyEffect.Submit(request, current.document));
+    }
+    current.next = turn.now().plus(REPEAT);
+  }
+
+  /** Starts to draft the next record, unless one is on its way. */
+  void begin(Turn turn, List<AutomaticRecord.Commit> commits, List<String> departures) {
+    if (isBusy() || turn.now().isBefore(draftNotBefore)) {
+      return;
+    }
+    drafting = true;
+    Ring ring = turn.ring();
+    Instant now = turn.wallClock();
+    turn.effect(new CustodyEffect.Compute(() -> drafted(ring, commits, departures, now)));
+  }
+
+  /** Leaves out commits from the end until the record is valid: it may be too large. */
+  private CustodyInput drafted(
+      Ring ring, List<AutomaticRecord.Commit> commits, List<String> departures, Instant now) {
+    List<Octets> orders = commits.stream().map(commit -> commit.order().id()).toList();
+    long sequence = ring.sequence() + 1;
+    try {
+      byte[] document =
+          AutomaticRecord.draft(ring, commits, departures, coordinator, identity, now)
+              .unsigned()
+              .octets();
+      return new CustodyInput.Drafted(sequence, orders, Optional.of(Octets.of(document)), "");
+    } catch (EvidenceException | CheckFailed e) {
+      if (!commits.isEmpty() && !departures.isEmpty()) {
+        return drafted(ring, commits, List.of(), now);
+      }
+      return commits.size() > 1
+          ? drafted(ring, commits.subList(0, commits.size() - 1), departures, now)
+          : new CustodyInput.Drafted(
+              sequence, orders, Optional.empty(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  boolean isBusy() {
+    return drafting || draft != null;
+  }
+
+  /** Returns true while a requester's own request for a record is open. */
+  boolean isContested() {
+    return !others.isEmpty();
+  }
+
+  /** Describes the record that is on its way. */
+  OrderViews.Stage stage(Turn turn) {
+    Draft current = draft;
+    if (current == null || current.signed != null) {
+      return new OrderViews.Stage(CustodyView.COMMITTING, List.of(), false, "");
+    }
+    String note = "the admin key signs record " + current.sequence;
+    Optional<RequestView> stuck =
+        current.open.values().stream().filter(v -> !v.canSucceed()).findFirst();
+    if (stuck.isEmpty() && current.refusal.isEmpty()) {
+      return new OrderViews.Stage(CustodyView.COMMITTING, List.of(), false, note);
+    }
+    boolean locked = turn.ring().policy().custody().isLocked(RingRecord.SWA);
+    List<CustodyView.Wait> waits =
+        stuck.stream()
+            .flatMap(view -> view.devices().down().stream())
+            .map(device -> turn.absence(device).orElseGet(() -> unable(device, locked)))
+            .toList();
+    return new OrderViews.Stage(
+        CustodyView.COMMITTING,
+        waits,
+        stuck.isEmpty() || !waits.stream().allMatch(OrderViews::isPassing),
+        note + ": " + stuck.map(RequestView::missing).orElse(current.refusal));
+  }
+
+  private static CustodyView.Wait unable(String device, boolean locked) {
+    return locked
+        ? new CustodyView.Wait(device, "locked", OrderViews.unlock(RingRecord.SWA))
+        : new CustodyView.Wait(device, "no-share", "see 'countersign status'");
+  }
+}
