@@ -285,6 +285,11 @@ final class RequestCheck {
   }
 
   private void requireKeyAllows(SigningRequest request, KeyRecord key) {
+    // The coordinator may already have the record that gives this agent the right.
+    check(
+        agent.keys().contains(key.name()) || ring.policy().custody().reshare(key.name()).isEmpty(),
+        "request:key",
+        agent.name() + " may not approve for key " + key.name() + " before its resharing ends");
     check(
         key.quorums().containsKey(device.name()),
         "request:device",

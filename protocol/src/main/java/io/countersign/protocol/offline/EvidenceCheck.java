@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
+import io.countersign.protocol.evidence.internal.SigningModes;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
@@ -154,7 +155,7 @@ public final class EvidenceCheck {
             ring.sequence(),
             request.id(),
             asked,
-            file.mode(),
+            mode(asked),
             devices,
             release.coordinator(),
             release.at(),
@@ -205,6 +206,10 @@ public final class EvidenceCheck {
     }
   }
 
+  private String mode(SigningRequest asked) {
+    return SigningModes.ofAttempt(key, asked, file.signingMode()).label();
+  }
+
   private void requireAllowed(SigningRequest asked) {
     if (key.deleted()) {
       throw new EvidenceException(
@@ -215,7 +220,7 @@ public final class EvidenceCheck {
       throw new EvidenceException(
           "request:purpose", key.name() + " is for " + key.record().purposes());
     }
-    String mode = file.signingMode().label();
+    String mode = mode(asked);
     if (!asked.mode().equals(mode) && !asked.mode().equals(SigningRequest.MODE_ANY)) {
       throw new EvidenceException(
           "header:mode",

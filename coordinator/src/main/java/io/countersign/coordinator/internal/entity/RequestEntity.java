@@ -227,7 +227,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .replyTo()
         .tell(
             visible
-                ? new CoordinatorCommand.Chains(steps.quorumView(stored).chainsOf(asked.agent()))
+                ? new CoordinatorCommand.Chains(
+                    steps.quorumView(current(stored)).chainsOf(asked.agent()))
                 : new CoordinatorCommand.NotFound(id));
     return Effect().none();
   }
@@ -235,11 +236,12 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private Effect<RequestEvent, RequestState> onDecide(
       RequestState stored, RequestCommand.Decide message) {
     CoordinatorCommand.Decide asked = message.decision();
+    RequestState current = current(stored);
     Decisions.Outcome outcome =
         new Decisions(
                 parts.core().ring().snapshot(),
-                stored,
-                steps.quorumView(stored),
+                current,
+                steps.quorumView(current),
                 parts.clock().instant())
             .of(id, asked.agent(), asked.type(), asked.evidence());
     outcome.lateVeto().ifPresent(veto -> shown.forward(stored.resolved(), veto));
@@ -410,6 +412,12 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   private CoordinatorCommand.Found found(RequestState stored) {
-    return shown.found(stored, steps.progress(), steps.quorumView(stored));
+    RequestState current = current(stored);
+    return shown.found(current, steps.progress(), steps.quorumView(current));
+  }
+
+  /** Returns a waiting request under its key's present devices, which no event tells it of. */
+  private RequestState current(RequestState stored) {
+    return stored.running() ? stored : stored.revised(parts.core().ring());
   }
 }

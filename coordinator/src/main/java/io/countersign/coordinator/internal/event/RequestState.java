@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.HashMap;
@@ -95,8 +96,38 @@ public record RequestState(
     return latest.equals(request)
         ? this
         : new RequestState(
-            latest, accepted, approvals, declined, withdrawn, attempts, last, running, excluded,
-            ending, history, mandate);
+            latest,
+            accepted,
+            approvals,
+            declined,
+            withdrawn,
+            attempts,
+            last,
+            running,
+            excludedUnder(latest.orElseThrow()),
+            ending,
+            history,
+            mandate);
+  }
+
+  /**
+   * Returns the exclusions for the request under another epoch of its key, in which devices may
+   * have other indices. Only culprits stay excluded: a refusal may have concerned the old epoch.
+   */
+  private Map<Integer, RequestEvent.Exclusion> excludedUnder(ResolvedRequest other) {
+    if (other.record().epoch() == resolved().record().epoch()) {
+      return excluded;
+    }
+    Map<Integer, RequestEvent.Exclusion> moved = new HashMap<>();
+    for (RequestEvent.Exclusion old : excluded.values()) {
+      other
+          .key()
+          .indexOf(resolved().nameOf(old.device()))
+          .filter(index -> old.culprit())
+          .ifPresent(
+              index -> moved.put(index, new RequestEvent.Exclusion(index, old.check(), true)));
+    }
+    return moved;
   }
 
   /** Returns the state after one more event. */
@@ -144,8 +175,9 @@ public record RequestState(
       return with(mandate.with(e));
     }
     if (event instanceof RequestEvent.AttemptPlanned e) {
+      ResolvedRequest planned = resolved().under(new KeyId(e.keyId()), ring);
       return new RequestState(
-          request,
+          Optional.of(planned),
           accepted,
           approvals,
           declined,
@@ -153,7 +185,7 @@ public record RequestState(
           e.attempt(),
           Optional.of(e),
           true,
-          excluded,
+          excludedUnder(planned),
           ending,
           history,
           mandate);

@@ -5,14 +5,17 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
+import io.countersign.protocol.evidence.internal.SigningModes;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
+import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
@@ -50,7 +53,7 @@ public final class ResolvedRequest {
     this.key = key;
     this.mode = mode;
     this.record =
-        key.sharing(mode)
+        key.sharing(SigningModes.ofHeader(key, mode))
             .orElseThrow(() -> new EvidenceException("header:mode", "no share for that mode"));
   }
 
@@ -114,6 +117,19 @@ public final class ResolvedRequest {
   }
 
   /**
+   * Returns the request under the epoch of its key that has a sharing, or this object if that is
+   * its own. A journal is replayed under the latest record, whatever epoch its attempts used.
+   */
+  ResolvedRequest under(KeyId sharing, Ring ring) {
+    if (record.keyId().equals(sharing)) {
+      return this;
+    }
+    return KeyEpochs.withKeyId(ring, sharing)
+        .map(epoch -> new ResolvedRequest(request, content, epoch, mode))
+        .orElse(this);
+  }
+
+  /**
    * Returns the request's key. A configuration record that was signed by a former admin key
    * resolves to that key, although its successor has the same name.
    */
@@ -155,18 +171,9 @@ public final class ResolvedRequest {
 
   /** Chooses parallel mode if both request and key allow it, otherwise serial. */
   private static SigningMode modeOf(SigningRequest request, Ring.KeySet key) {
-    for (SigningMode mode : List.of(SigningMode.PARALLEL, SigningMode.SERIAL)) {
-      boolean asked =
-          request.mode().equals(SigningRequest.MODE_ANY) || request.mode().equals(mode.label());
-      boolean allowed =
-          key.sharing(mode).isPresent()
-              && key.record()
-                  .algorithms()
-                  .getOrDefault(mode.label(), List.of())
-                  .contains(request.alg());
-      if (asked && allowed) {
-        return mode;
-      }
+    Optional<SigningMode> mode = SigningModes.choose(key, request);
+    if (mode.isPresent()) {
+      return mode.get();
     }
     throw new EvidenceException(
         "header:alg",
@@ -289,6 +296,11 @@ public final class ResolvedRequest {
     return mode;
   }
 
+  /** Returns the mode in its session headers, which is parallel for the additive chain. */
+  public SigningMode headerMode() {
+    return record.family().mode();
+  }
+
   public PublicRecord record() {
     return record;
   }
@@ -325,7 +337,7 @@ public final class ResolvedRequest {
 
   private SessionHeader derived(
       int attempt, int row, List<Integer> signers, OptionalInt grantSlot) {
-    return new AttemptPlan(attempt, mode, record.keyId(), record.epoch(), row, signers)
+    return new AttemptPlan(attempt, headerMode(), record.keyId(), record.epoch(), row, signers)
         .header(key, request(), id(), grantSlot);
   }
 

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -63,7 +64,7 @@ final class Attempts {
     step.emit(
         new RequestEvent.AttemptPlanned(
             attempt,
-            resolved.mode().label(),
+            resolved.headerMode().label(),
             header.keyId().octets(),
             header.epoch(),
             chosen.row(),
@@ -78,9 +79,19 @@ final class Attempts {
   /** Fails the request if t devices can never be ready. */
   static void failIfImpossible(TransitionBuilder step) {
     Planner planner = QuorumView.of(step).planner();
-    if (!planner.isPossible()) {
+    if (!planner.isPossible() && !awaitsResharing(step)) {
       step.emit(new RequestEvent.Failed(whyImpossible(step, planner), step.seconds()));
     }
+  }
+
+  /**
+   * Returns true if the key is about to get other devices and approvers, who may still sign. A
+   * person's refusal does not wait for that, and neither does a record, which the resharing needs.
+   */
+  private static boolean awaitsResharing(TransitionBuilder step) {
+    return step.ring().policy().custody().reshare(step.resolved().key().name()).isPresent()
+        && step.stored().history().lastDissent().isEmpty()
+        && !SigningRule.isRingRecord(step.resolved().request());
   }
 
   private static String whyImpossible(TransitionBuilder step, Planner planner) {
@@ -142,9 +153,13 @@ final class Attempts {
    * Fails an attempt whose header binds outdated key metadata, since no device would sign under it.
    */
   static void failIfKeyRevised(TransitionBuilder step) {
-    if (step.stored().running()
-        && step.resolved().key().record().version() > 1
-        && !header(step).hash().octets().equals(plan(step.stored()).header())) {
+    if (!step.stored().running()) {
+      return;
+    }
+    RequestEvent.AttemptPlanned plan = plan(step.stored());
+    if (plan.epoch() != step.resolved().record().epoch()
+        || (step.resolved().key().record().version() > 1
+            && !header(step).hash().octets().equals(plan.header()))) {
       fail(step, KEY_CHANGED, List.of(), List.of());
     }
   }

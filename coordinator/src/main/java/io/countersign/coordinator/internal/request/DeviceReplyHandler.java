@@ -91,7 +91,7 @@ final class DeviceReplyHandler {
       return;
     }
     List<Vote> votes = Attempts.inOrder(next.votes());
-    if (step.resolved().mode() == SigningMode.PARALLEL) {
+    if (step.resolved().headerMode() == SigningMode.PARALLEL) {
       ParallelRound.release(step, votes);
     } else {
       SerialRound.next(step, votes, List.of());

@@ -6,6 +6,7 @@ import io.countersign.coordinator.internal.support.With;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
 import io.countersign.protocol.thresholdrsa.SignedOctets;
+import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
 import io.countersign.protocol.wire.DeviceProtocol.Vote;
 import java.util.Comparator;
@@ -14,17 +15,27 @@ import java.util.Map;
 
 /**
  * The steps of a parallel attempt after the votes: collects t partial signatures and combines them.
- * See {@code docs/cryptography.md}.
+ * The additive chain differs only in asking one signer at a time. See {@code docs/cryptography.md}.
  */
 final class ParallelRound {
   private ParallelRound() {}
 
   static void release(TransitionBuilder step, List<Vote> votes) {
-    List<Integer> signers = Attempts.plan(step.stored()).signers();
+    askNext(step, votes, Map.of());
+  }
+
+  /** Asks all signers at once or, in the additive chain of serial mode, the next one. */
+  private static void askNext(
+      TransitionBuilder step, List<Vote> votes, Map<Integer, RequestEvent.Partial> partials) {
+    RequestEvent.AttemptPlanned plan = Attempts.plan(step.stored());
+    List<Integer> asked =
+        step.resolved().mode() == SigningMode.SERIAL
+            ? List.of(plan.order().get(partials.size()))
+            : plan.signers();
     Attempts.ask(
         step,
         new Phase.Releasing(
-            votes, Attempts.all(step, signers, step.limits().partialDeadline()), Map.of()));
+            votes, Attempts.all(step, asked, step.limits().partialDeadline()), partials));
   }
 
   static void onPartial(TransitionBuilder step, int device, PartiallySigned message) {
@@ -34,7 +45,7 @@ final class ParallelRound {
     RequestEvent.Partial partial =
         new RequestEvent.Partial(device, message.y(), message.signature());
     RequestEvent.Partial before = phase.partials().get(device);
-    if (before != null && before.y().equals(partial.y())) {
+    if (before == null ? !phase.waiting().containsKey(device) : before.y().equals(partial.y())) {
       return;
     }
     try {
@@ -63,8 +74,10 @@ final class ParallelRound {
             With.out(phase.waiting(), device),
             With.entry(phase.partials(), device, partial));
     step.phase(next);
-    if (next.waiting().isEmpty()) {
+    if (next.partials().size() == Attempts.plan(step.stored()).signers().size()) {
       combine(step, next);
+    } else if (next.waiting().isEmpty()) {
+      askNext(step, next.votes(), next.partials());
     }
   }
 

@@ -3,11 +3,13 @@ package io.countersign.device.internal.check;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
+import io.countersign.protocol.evidence.internal.SigningModes;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
@@ -77,6 +79,7 @@ public final class PrepareChecks {
     request.requireRequesterIn(ring);
     request.requireValidAt(now);
     Ring.KeySet key = key(request.request());
+    checkEpoch(key, prepare.plan());
     int index = index(key);
     checkContent(key, request, prepare.content());
     LimitRule.require(ring, key, request.request(), prepare.content(), now);
@@ -149,6 +152,21 @@ public final class PrepareChecks {
     return key;
   }
 
+  /**
+   * Refuses a plan of another epoch as temporary. Nodes apply the record that ends a resharing at
+   * different moments, and a lasting refusal would lose the request.
+   */
+  private void checkEpoch(Ring.KeySet key, Plan plan) {
+    int epoch = KeyEpochs.epoch(key);
+    if (plan.epoch() != epoch && !key.record().families().containsValue(plan.keyId().hex())) {
+      throw new RefusalException(
+          Code.NOT_READY,
+          "header:epoch",
+          "the plan is for epoch %d of key %s, and %s is at epoch %d"
+              .formatted(plan.epoch(), key.name(), self.name(), epoch));
+    }
+  }
+
   private int index(Ring.KeySet key) {
     return key.indexOf(self.name())
         .orElseThrow(
@@ -186,7 +204,8 @@ public final class PrepareChecks {
 
   /** Returns the key's sharing for the planned mode, after checking mode, algorithm and share. */
   private PublicRecord family(SigningRequest request, Ring.KeySet key, Plan plan) {
-    SigningMode mode = mode(plan);
+    SigningMode planned = mode(plan);
+    SigningMode mode = SigningModes.ofAttempt(key, request, planned);
     if (!request.mode().equals(SigningRequest.MODE_ANY) && !request.mode().equals(mode.label())) {
       throw new RefusalException(
           Code.NOT_AUTHORIZED,
@@ -194,7 +213,7 @@ public final class PrepareChecks {
           "the plan is " + mode.label() + ", the request wants " + request.mode());
     }
     PublicRecord record =
-        key.sharing(mode)
+        key.sharing(planned)
             .orElseThrow(
                 () ->
                     new RefusalException(
