@@ -142,7 +142,7 @@ public final class Combiner {
   }
 
   /** Multiplies by the term of the public remainder, which a resharing leaves in every row. */
-  private BigInteger withRemainder(
+  BigInteger withRemainder(
       BigInteger product, SessionHeader header, EncodedMessage em, Interpolation weights) {
     BigInteger pub = record.pub().get(record.phf().index(header.row()));
     if (pub.signum() == 0) {

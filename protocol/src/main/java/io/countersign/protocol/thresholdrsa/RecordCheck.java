@@ -116,7 +116,8 @@ final class RecordCheck {
       // A share is the sum of the parts of 2 to 16 sources.
       int part = dBits + ReshareSizes.HIDING_BITS;
       int sources = ReshareSizes.bits(PerfectHashFamily.DEVICES_MAX);
-      requireBits("shareBits", record.shareBits(), part + 2, part + sources);
+      String name = "epoch is " + record.epoch() + ", but shareBits";
+      requireBits(name, record.shareBits(), part + 2, part + sources);
     }
   }
 
@@ -130,9 +131,14 @@ final class RecordCheck {
             ? sigma.equals(cube)
             : sigma.signum() > 0 && sigma.mod(cube).signum() == 0,
         "sigma does not fit delta");
-    int least = record.modulusBits() + sigma.bitLength();
     int dBits = record.dBits();
-    requireBits("dBits", dBits, least, record.epoch() == 0 ? least : ReshareSizes.SHARE_BITS_MAX);
+    if (record.epoch() == 0) {
+      int dealt = record.modulusBits() + 3 * record.delta().bitLength();
+      requireBits("dBits", dBits, dealt, dealt);
+    } else {
+      int least = record.modulusBits() + sigma.bitLength();
+      requireBits("dBits", dBits, least, ReshareSizes.SHARE_BITS_MAX);
+    }
     int t = record.threshold().t();
     int most =
         ReshareSizes.polynomial(BigInteger.ONE, dBits, devicesMax, t, devicesMax).shareBits();

@@ -91,7 +91,7 @@ final class EraseProbe {
     }
   }
 
-  private static void dumpAndWait(Path folder, String state) throws IOException {
+  static void dumpAndWait(Path folder, String state) throws IOException {
     ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
         .dumpHeap(folder.resolve(state + ".hprof").toString(), false);
     System.out.println(state);

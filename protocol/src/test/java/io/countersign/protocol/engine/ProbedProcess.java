@@ -16,13 +16,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** An {@link EraseProbe} in a JVM of its own, and what its memory holds. */
+/** A probe such as {@link EraseProbe} in a JVM of its own, and what its memory holds. */
 final class ProbedProcess implements AutoCloseable {
   private final Process process;
   private final BufferedReader output;
   private final Path folder;
 
   ProbedProcess(String engine, Path folder) throws IOException {
+    this(EraseProbe.class, engine, folder);
+  }
+
+  ProbedProcess(Class<?> probe, String engine, Path folder) throws IOException {
     this.folder = folder;
     process =
         new ProcessBuilder(
@@ -31,7 +35,7 @@ final class ProbedProcess implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
-                EraseProbe.class.getName(),
+                probe.getName(),
                 engine,
                 folder.toString())
             .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -104,8 +104,8 @@ class ParallelVectorsTest {
     Interpolation weights = Interpolation.of(vectors.record(), header.signers());
     BigInteger common = weights.common();
     SignedQuadraticResidues group = new SignedQuadraticResidues(vectors.record().modulus());
-    assertThat(group.pow(combiner.product(partials, weights), common))
-        .isEqualTo(TestVectors.number(session.get("W")));
+    BigInteger w = combiner.withRemainder(combiner.product(partials, weights), header, em, weights);
+    assertThat(group.pow(w, common)).isEqualTo(TestVectors.number(session.get("W")));
     assertThat(weights.epsilon().multiply(common))
         .isEqualTo(TestVectors.number(session.get("epsilon")));
     if (session.has("lagrange")) {

@@ -13,7 +13,7 @@ class RecordVectorsTest {
   }
 
   static List<TestVectors> withRows() {
-    return TestVectors.all().stream().filter(v -> v.record().family() != Family.POLY).toList();
+    return TestVectors.all().stream().filter(v -> !v.record().family().isPolynomial()).toList();
   }
 
   static List<TestVectors> polynomials() {

@@ -19,6 +19,8 @@ final class TestVectors {
   static final TestVectors ADD_3_5 = new TestVectors("add-3-5");
   static final TestVectors POLY_2_3 = new TestVectors("poly-2-3");
   static final TestVectors POLY_3_5 = new TestVectors("poly-3-5");
+  static final TestVectors POLYZ_2_3 = new TestVectors("polyz-2-3");
+  static final TestVectors POLYZ_3_5 = new TestVectors("polyz-3-5");
 
   private final String name;
   private final JsonNode root;
@@ -31,7 +33,7 @@ final class TestVectors {
   }
 
   static List<TestVectors> all() {
-    return List.of(MULT_2_3, MULT_3_5, ADD_2_3, ADD_3_5, POLY_2_3, POLY_3_5);
+    return List.of(MULT_2_3, MULT_3_5, ADD_2_3, ADD_3_5, POLY_2_3, POLY_3_5, POLYZ_2_3, POLYZ_3_5);
   }
 
   static List<TestVectors> of(Family family) {
@@ -91,10 +93,7 @@ final class TestVectors {
   }
 
   KeyShare share(int device, SecretArithmetic engine) {
-    List<byte[]> rows =
-        shareValues(device).stream()
-            .map(value -> BigEndian.encode(value, record.modulusOctets()))
-            .toList();
+    List<byte[]> rows = shareValues(device).stream().map(BigInteger::toByteArray).toList();
     return KeyShare.load(engine, record, device, rows);
   }
 
@@ -107,6 +106,10 @@ final class TestVectors {
   }
 
   SessionHeader header(JsonNode session) {
+    return header(record, session);
+  }
+
+  static SessionHeader header(PublicRecord record, JsonNode session) {
     JsonNode header = session.get("header");
     return new SessionHeader(
         record.keyId(),
@@ -128,7 +131,7 @@ final class TestVectors {
     return new BigInteger(hex.asText(), 16);
   }
 
-  private static List<BigInteger> numbers(JsonNode array) {
+  static List<BigInteger> numbers(JsonNode array) {
     return list(array).stream().map(TestVectors::number).toList();
   }
 
@@ -146,31 +149,34 @@ final class TestVectors {
   }
 
   private PublicRecord readRecord() {
-    JsonNode node = root.get("public");
+    PublicRecord bare = readRecord(root.get("public"), root.get("key"));
+    return root.has("dealer_chain") ? bare.withDealChain(readChain()) : bare;
+  }
+
+  /** Reads public data; {@code key} has the fields N and e. */
+  static PublicRecord readRecord(JsonNode node, JsonNode key) {
     Threshold threshold = new Threshold(node.get("t").asInt(), node.get("n").asInt());
     Family family = Family.fromLabel(node.get("family").asText());
     List<List<BigInteger>> values =
-        family == Family.POLY
+        family.isPolynomial()
             ? List.of(numbers(node.get("verification_values")))
             : list(node.get("verification_values")).stream().map(TestVectors::numbers).toList();
     List<String> rows = list(node.get("phf")).stream().map(JsonNode::asText).toList();
-    PublicRecord bare =
-        new PublicRecord(
-            family,
-            number(root.at("/key/N")),
-            root.at("/key/e").asInt(),
-            threshold,
-            node.get("epoch").asInt(),
-            number(node.get("sigma")),
-            number(node.get("delta")),
-            node.get("share_bits").asInt(),
-            node.get("d_bits").asInt(),
-            number(node.get("v")),
-            values,
-            PerfectHashFamily.parse(family, threshold, rows),
-            list(node.get("pub")).stream().map(TestVectors::number).toList(),
-            Optional.empty());
-    return root.has("dealer_chain") ? bare.withDealChain(readChain()) : bare;
+    return new PublicRecord(
+        family,
+        number(key.get("N")),
+        key.get("e").asInt(),
+        threshold,
+        node.get("epoch").asInt(),
+        number(node.get("sigma")),
+        number(node.get("delta")),
+        node.get("share_bits").asInt(),
+        node.get("d_bits").asInt(),
+        number(node.get("v")),
+        values,
+        PerfectHashFamily.parse(family, threshold, rows),
+        list(node.get("pub")).stream().map(TestVectors::number).toList(),
+        Optional.empty());
   }
 
   private DealChain readChain() {

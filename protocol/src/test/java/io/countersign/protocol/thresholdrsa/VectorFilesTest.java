@@ -27,7 +27,17 @@ class VectorFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"mult-2-3", "mult-3-5", "add-2-3", "add-3-5", "poly-2-3", "poly-3-5"})
+  @ValueSource(
+      strings = {
+        "mult-2-3",
+        "mult-3-5",
+        "add-2-3",
+        "add-3-5",
+        "poly-2-3",
+        "poly-3-5",
+        "polyz-2-3",
+        "polyz-3-5"
+      })
   void sessionsCoverEverySetOfSignersAndEveryAlgorithm(String name) {
     TestVectors vectors =
         TestVectors.all().stream().filter(v -> v.toString().equals(name)).findFirst().orElseThrow();
