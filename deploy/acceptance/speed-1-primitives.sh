@@ -17,8 +17,9 @@ for bits in 2048 3072 4096; do
     grep -Eq "^$what, RSA-$bits / bare exponentiation .* target 1\.[0-9]+ +(PASS|FALLS SHORT) " "$work/rows" || fail "no row '$what' at $bits bits"
   done
 done
+grep -Eq '^partial signature after a refresh.* target 1\.15 +(PASS|FALLS SHORT) ' "$work/rows" || fail "no row for a refreshed key"
 "$countersign" bench primitives --rounds 1 --bits 2048 --format json >"$work/json" || fail "exit $?"
 [ "$(grep -c '"verdict"' "$work/json")" -eq 3 ] || fail "three rows as JSON expected: $(cat "$work/json")"
 short=$(grep -c 'FALLS SHORT' "$work/rows" || true)
 [ "${FULL:-}" != 1 ] || [ "$short" -eq 0 ] || fail "$short rows fall short"
-say "9 rows, $short fall short"
+say "10 rows, $short fall short"

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.lab;
 
 import io.countersign.deploy.bench.Primitives;
+import io.countersign.deploy.bench.RefreshCost;
 import io.countersign.deploy.bench.Row;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Option;
     name = "primitives",
     description = {
       "Measure partial signatures, proofs and their verification.",
-      "Results are ratios to one constant-time exponentiation in libcrypto. The run needs"
+      "Results are ratios to one constant-time exponentiation in libcrypto. At 3072 bits it"
+          + " also compares a partial signature after a refresh with one before. The run needs"
           + " no ring and takes about ten seconds.",
       "Exit codes: 0 measured, whatever the result; 1 local error."
     },
@@ -68,6 +70,9 @@ final class BenchPrimitivesCommand implements Callable<Integer> {
       primitives.warmUp();
       for (int size : bits) {
         rows.addAll(primitives.measure(size, Math.max(1, rounds * SMALLEST / size)));
+      }
+      if (bits.contains(RefreshCost.BITS)) {
+        rows.add(new RefreshCost(chosen).measure(rounds));
       }
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new CommandFailure(ExitCode.LOCAL, String.valueOf(e.getMessage()));
