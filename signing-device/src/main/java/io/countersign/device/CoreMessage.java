@@ -2,6 +2,7 @@ package io.countersign.device;
 
 import io.countersign.device.internal.core.Input;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ sealed interface CoreMessage {
 
   /** The result of reloading the shares after a configuration change. */
   record SharesReloaded(@Nullable Throwable failure) implements CoreMessage {}
+
+  /** The reply to a message of a resharing. */
+  record Reshared(String to, ReshareMessage reply) implements CoreMessage {}
 
   /** A signal to write the log entries queued so far as one batch. */
   record Flush() implements CoreMessage {}

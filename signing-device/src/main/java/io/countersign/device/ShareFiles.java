@@ -4,6 +4,7 @@ import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.evidence.internal.LocalizedNames;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -14,9 +15,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * File access for a share vault. Files are named {@code KEY-FAMILY-ROW-ID.share}, have mode 0600
@@ -34,6 +40,8 @@ final class ShareFiles {
   private static final long BYTES_MAX = 16 * 1024;
 
   private static final int ID_DIGITS = 8;
+  private static final String SHARE = ".share";
+  private static final String TEMPORARY = ".share-";
 
   private final Path folder;
 
@@ -45,46 +53,78 @@ final class ShareFiles {
    * @param key name of the key set
    */
   Path path(String key, PublicRecord record, int row) {
-    String id = record.keyId().toString().substring(0, ID_DIGITS);
     return LocalizedNames.resolve(
         folder,
         key + "-" + record.family().label() + "-",
         Integer.toString(row),
-        "-" + id + ".share");
+        suffix(record.keyId()));
   }
 
   /**
-   * Overwrites and deletes all share files of a deleted key. The storage medium may keep copies,
+   * Overwrites and deletes all share files of one sharing. The storage medium may keep copies,
    * which only the vault's passphrase protects. A file with the same name but another key id is
    * kept.
    *
    * @throws IOException naming the file that remains
    */
-  void destroy(String key, PublicRecord record) throws IOException {
-    for (int row = 0; row < record.phf().size(); row++) {
-      Path file = path(key, record, row);
-      if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !isOfAnother(file, record)) {
-        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-          overwrite(file);
-        }
-        Files.delete(file);
-        DurableFiles.syncDirectory(folder);
+  void destroy(String key, KeyId id) throws IOException {
+    for (Path file : of(key, id)) {
+      if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        overwrite(file);
       }
+      Files.delete(file);
+      DurableFiles.syncDirectory(folder);
     }
   }
 
   /**
-   * Returns true if the file's label names another key. File names contain only a prefix of the id.
+   * Returns the files of one sharing, also those that a crash left under a temporary name or half
+   * overwritten. Names contain only a prefix of the id, so a readable label decides.
    */
-  private static boolean isOfAnother(Path file, PublicRecord record) throws IOException {
+  List<Path> of(String key, KeyId id) throws IOException {
+    String hex = id.toString();
+    Predicate<String> named = name -> name.startsWith(key + "-") && name.endsWith(suffix(id));
+    List<Path> found = new ArrayList<>();
+    for (Path file : list(named.or(name -> name.startsWith(TEMPORARY)))) {
+      if (keyIdIn(file).map(hex::equals).orElse(named.test(file.getFileName().toString()))) {
+        found.add(file);
+      }
+    }
+    return found;
+  }
+
+  private static String suffix(KeyId id) {
+    return "-" + id.toString().substring(0, ID_DIGITS) + SHARE;
+  }
+
+  /** Returns the contents of any intact share file, from which its vault's key can be derived. */
+  Optional<byte[]> any() throws IOException {
+    for (Path file : list(name -> name.endsWith(SHARE))) {
+      if (keyIdIn(file).isPresent()) {
+        return Optional.of(Files.readAllBytes(file));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Lists the files with a matching name, in order. A missing directory has none. */
+  List<Path> list(Predicate<String> name) throws IOException {
+    if (Files.notExists(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(folder)) {
+      return all.filter(file -> name.test(file.getFileName().toString())).sorted().toList();
+    }
+  }
+
+  private static Optional<String> keyIdIn(Path file) throws IOException {
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.size(file) > BYTES_MAX) {
-      return false;
+      return Optional.empty();
     }
     try {
-      String keyId = ShareSealing.labelOf(Files.readAllBytes(file)).keyId();
-      return !keyId.equals(record.keyId().toString());
+      return Optional.of(ShareSealing.labelOf(Files.readAllBytes(file)).keyId());
     } catch (ShareFileException e) {
-      return false; // Includes a file that a crash left half overwritten.
+      return Optional.empty();
     }
   }
 
@@ -116,7 +156,7 @@ final class ShareFiles {
 
   /** Writes a new file atomically and durably. Fails if the file exists. */
   void write(Path file, byte[] sealed) throws IOException {
-    Path temporary = folder.resolve(".share-" + UUID.randomUUID());
+    Path temporary = folder.resolve(TEMPORARY + UUID.randomUUID());
     try {
       DurableFiles.create(temporary, sealed);
       Files.createLink(file, temporary);

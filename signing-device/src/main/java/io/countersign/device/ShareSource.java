@@ -1,10 +1,14 @@
 package io.countersign.device;
 
+import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /**
- * The storage from which a running device reloads its shares when a key is added or deleted.
- * Thread-safe.
+ * The storage from which a running device reloads its shares when a key is added, deleted or
+ * reshared. Thread-safe.
  */
 public interface ShareSource {
   /**
@@ -21,4 +25,18 @@ public interface ShareSource {
    * @param key name of the key set
    */
   boolean has(String key, PublicRecord record);
+
+  /** Returns the share directory. A device without one takes no part in a resharing. */
+  default Optional<Path> folder() {
+    return Optional.empty();
+  }
+
+  /**
+   * Derives the key that encrypts new shares, as {@link ShareVault#sealingKey} does.
+   *
+   * @return the key, which the caller closes
+   */
+  default VaultKey sealingKey() throws IOException {
+    throw new IOException("its share source cannot store shares");
+  }
 }

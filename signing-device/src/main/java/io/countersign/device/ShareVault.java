@@ -3,6 +3,7 @@ package io.countersign.device;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.countersign.protocol.engine.Passphrase;
+import io.countersign.protocol.engine.ScryptCost;
 import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareLabel;
 import io.countersign.protocol.engine.ShareSealing;
@@ -26,9 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -45,6 +48,12 @@ public final class ShareVault implements AutoCloseable {
   private final SecretArithmetic engine;
   private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
   private volatile Content content;
+
+  /**
+   * The latest candidate of each key that is being reshared, by key name. It serves from the moment
+   * that a record commits it, until the shares are reloaded. Written under the write lock.
+   */
+  private final Map<String, Held> staged = new ConcurrentHashMap<>();
 
   /** True once permanently closed. Written under the write lock. */
   private volatile boolean closed;
@@ -168,6 +177,22 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
+   * Derives the key that encrypts new shares in a directory, with one scrypt run. It is the key of
+   * the shares that are there, or a new one for a device that has none yet.
+   *
+   * @param passphrase the vault's passphrase; the caller closes it
+   * @return the key, which the caller closes
+   * @throws ShareFileException.WrongPassphrase if the passphrase is wrong
+   */
+  public static VaultKey sealingKey(Path folder, Passphrase passphrase, SecretArithmetic engine)
+      throws IOException {
+    return new ShareFiles(folder)
+        .any()
+        .map(file -> ShareSealing.vaultOf(file, passphrase, engine))
+        .orElseGet(() -> ShareSealing.newVault(passphrase, ScryptCost.DEFAULT, engine));
+  }
+
+  /**
    * Returns true if a directory has all rows of a share. It compares the full key id inside the
    * files, because an attacker could match the prefix in their names.
    *
@@ -274,7 +299,38 @@ public final class ShareVault implements AutoCloseable {
 
   /** Returns the usable share with the given key id. */
   Optional<Held> held(KeyId keyId) {
-    return Optional.ofNullable(content.held().get(keyId));
+    // Look among the candidates first: a reload removes one only after it has replaced the content.
+    return staged.values().stream()
+        .filter(held -> held.record().keyId().equals(keyId))
+        .findFirst()
+        .or(() -> Optional.ofNullable(content.held().get(keyId)));
+  }
+
+  /** Keeps a candidate loaded, unless the device was disarmed meanwhile. Takes ownership of it. */
+  void stage(Held candidate, Gate gate) {
+    exclusively(
+        () -> {
+          eraseStaged(held -> held.key().equals(candidate.key()));
+          if (closed || !gate.isOpen()) {
+            candidate.share().close();
+          } else {
+            staged.put(candidate.key(), candidate);
+          }
+        });
+  }
+
+  /** Erases a candidate from memory, if it is loaded. */
+  void unstage(KeyId keyId) {
+    exclusively(() -> eraseStaged(held -> held.record().keyId().equals(keyId)));
+  }
+
+  private void eraseStaged(Predicate<Held> which) {
+    for (Held held : List.copyOf(staged.values())) {
+      if (which.test(held)) {
+        staged.remove(held.key());
+        held.share().close();
+      }
+    }
   }
 
   /** Runs the work under the read lock, so that no share is erased meanwhile. */
@@ -302,19 +358,31 @@ public final class ShareVault implements AutoCloseable {
 
   /** Waits for running computations, then erases the shares as thoroughly as the engine can. */
   public void disarm() {
-    replace(Content.NONE, false);
+    exclusively(
+        () -> {
+          replace(Content.NONE, false);
+          eraseStaged(held -> true);
+        });
   }
 
   private void replace(Content next, boolean forGood) {
+    exclusively(
+        () -> {
+          closed |= forGood;
+          Content before = content;
+          content = closed ? Content.NONE : next;
+          before.erase();
+          if (closed) {
+            next.erase();
+          }
+          eraseStaged(held -> closed || next.held().containsKey(held.record().keyId()));
+        });
+  }
+
+  private void exclusively(Runnable change) {
     lock.writeLock().lock();
     try {
-      closed |= forGood;
-      Content before = content;
-      content = closed ? Content.NONE : next;
-      before.erase();
-      if (closed) {
-        next.erase();
-      }
+      change.run();
     } finally {
       lock.writeLock().unlock();
     }

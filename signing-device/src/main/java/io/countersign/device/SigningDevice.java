@@ -13,6 +13,7 @@ import io.countersign.device.CoreMessage.Happened;
 import io.countersign.device.CoreMessage.Prepared;
 import io.countersign.device.CoreMessage.RecordKept;
 import io.countersign.device.CoreMessage.RecordReceived;
+import io.countersign.device.CoreMessage.Reshared;
 import io.countersign.device.CoreMessage.SharesReloaded;
 import io.countersign.device.CoreMessage.Synced;
 import io.countersign.device.CoreMessage.Ticked;
@@ -28,6 +29,7 @@ import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
+import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -36,6 +38,7 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.HeadSpeaker;
 import io.countersign.protocol.wire.OwnHead;
 import io.countersign.protocol.wire.RecordTaker;
+import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,6 +60,7 @@ import java.util.concurrent.Executor;
  *   RecordReceived            verify the next configuration record, store it on disk
  *   RecordKept                step the core, which logs the record and then applies it
  *   SharesReloaded            report the shares reloaded after a configuration change
+ *   Reshared                  send the reply of the ReshareRunner, which gets all resharing messages
  * </pre>
  *
  * <p>Exponentiations run on the compute dispatcher and writes on the log's thread, so that a busy
@@ -73,6 +77,7 @@ public final class SigningDevice {
   private final ActorRef<DeviceFront.FromCore> front;
   private final ShareInventory inventory;
   private final JobRunner jobs;
+  private final ReshareRunner resharing;
   private final Executor compute;
   private final RecordTaker records;
   private final HeadSpeaker speaker;
@@ -92,6 +97,7 @@ public final class SigningDevice {
     this.compute =
         context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMPUTE_DISPATCHER));
     this.jobs = new JobRunner(context, setup, compute);
+    this.resharing = new ReshareRunner(context, setup);
     this.records = new RecordTaker(setup.ring(), setup.records(), compute);
     this.head = setup.log().head();
     this.speaker = HeadSpeaker.of(setup.name(), setup.identity());
@@ -135,6 +141,7 @@ public final class SigningDevice {
         .onMessage(RecordReceived.class, this::onRecordReceived)
         .onMessage(RecordKept.class, this::onRecordKept)
         .onMessage(SharesReloaded.class, this::onSharesReloaded)
+        .onMessage(Reshared.class, this::onReshared)
         .onMessage(Unwritable.class, this::onUnwritable)
         .onMessage(Ticked.class, message -> onTicked())
         .onMessage(Prepared.class, this::onPrepared)
@@ -158,6 +165,7 @@ public final class SigningDevice {
               + " requests that are still valid");
     }
     jobs.tick();
+    resharing.tick();
     return step(new Input.Tick(now(), monotonic()));
   }
 
@@ -171,12 +179,33 @@ public final class SigningDevice {
    */
   private Behavior<CoreMessage> onAsked(Asked asked) {
     front.tell(new DeviceFront.Taken(asked.from(), asked.bytes()));
+    if (asked.message() instanceof DeviceProtocol.Reshare carrier) {
+      resharing.ask(asked.from(), carrier);
+      return Behaviors.same();
+    }
     if (asked.message() instanceof DeviceProtocol.Heads told) {
       setup.log().requireOwnHead(asked.from(), told.heads(), setup.self());
     }
     return step(
         new Input.Received(
             asked.from(), asked.message(), asked.now(), setup.gate().refusal(setup.name())));
+  }
+
+  /** Sends a reply whose acts are already logged. A refusal is noted, unless it is routine. */
+  private Behavior<CoreMessage> onReshared(Reshared done) {
+    front.tell(new DeviceFront.Answer(done.to(), done.reply().wire()));
+    if (!(done.reply() instanceof ReshareMessage.Declined declined)) {
+      return Behaviors.same();
+    }
+    Refusal refusal = declined.refusal();
+    if (refusal.code() == Refusal.Code.BAD_REQUEST) {
+      front.tell(new DeviceFront.Faulted(done.to()));
+    } else if (refusal.code() != Refusal.Code.BAD_CONTRIBUTION
+        && !refusal.check().equals("reshare:storage")) {
+      return Behaviors.same();
+    }
+    String detail = declined.step() + " from " + done.to() + ": " + refusal.detail();
+    return step(new Input.Unreadable(refusal.check(), detail, now()));
   }
 
   private Behavior<CoreMessage> onRecordReceived(RecordReceived told) {
@@ -262,6 +291,7 @@ public final class SigningDevice {
     } else if (effect instanceof Effect.ApplyConfig obey) {
       records.obey(obey.next());
       reloadShares();
+      resharing.tick();
     } else if (effect instanceof Effect.Note note) {
       log(note);
     } else {
@@ -269,7 +299,7 @@ public final class SigningDevice {
     }
   }
 
-  /** Reloads the shares if a key was added or deleted. On a guarded device the guard does this. */
+  /** Reloads the shares if the device's keys changed. On a guarded device the guard does this. */
   private void reloadShares() {
     if (!setup.gate().isOfGuard() && !setup.vault().isOf(setup.ring(), setup.name())) {
       context.pipeToSelf(
@@ -321,6 +351,7 @@ public final class SigningDevice {
   /** Halts the device: nothing may happen without a log entry (I7). */
   private Behavior<CoreMessage> onUnwritable(Unwritable failed) {
     setup.gate().halted(setup.name());
+    resharing.close();
     return new HaltedDevice(context, setup, front, speaker, failed.cause())
         .begin(effects.discardAll(), this::close);
   }
@@ -331,6 +362,7 @@ public final class SigningDevice {
   }
 
   private void close() {
+    resharing.close();
     setup.vault().close();
     try {
       setup.log().close();

@@ -5,6 +5,7 @@ import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareLabel;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.engine.VaultKey;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.KeyId;
@@ -39,7 +40,7 @@ final class VaultOpener {
   VaultOpener(
       ShareFiles files, Ring ring, String device, Passphrase passphrase, SecretArithmetic engine) {
     this.files = files;
-    this.ring = ring;
+    this.ring = ring.snapshot();
     this.device = device;
     this.passphrase = passphrase;
     this.engine = engine;
@@ -66,7 +67,7 @@ final class VaultOpener {
   private void destroy(Ring.KeySet retired) {
     for (PublicRecord record : retired.families().values()) {
       try {
-        files.destroy(retired.name(), record);
+        files.destroy(retired.name(), record.keyId());
       } catch (IOException e) {
         problems.add(
             "a share of key %s, which was deleted, could not be destroyed: %s"
@@ -95,7 +96,10 @@ final class VaultOpener {
       opened.add(new ShareVault.Held(key.name(), record, share));
       usable = true;
     } catch (NoSuchFileException e) {
-      problem(key, record, file, "it is missing: restore it from the device's backup");
+      // A device that missed a resharing is catching up: the next refresh gives it a share.
+      if (!KeyEpochs.absent(ring, key.name()).contains(device)) {
+        problem(key, record, file, "it is missing: restore it from the device's backup");
+      }
     } catch (ShareFileException.Damaged | ShareFileException.NotReadable | CheckFailed e) {
       problem(key, record, file, String.valueOf(e.getMessage()));
     } catch (IOException e) {

@@ -65,7 +65,8 @@ class ShareVaultTest {
       assertThat(vault.problems()).isEmpty();
     }
     new ShareFiles(folder)
-        .destroy("main", Bench.RING.key("main").orElseThrow().family(Family.ADD).orElseThrow());
+        .destroy(
+            "main", Bench.RING.key("main").orElseThrow().family(Family.ADD).orElseThrow().keyId());
     assertThat(localized).doesNotExist();
   }
 

@@ -1,6 +1,6 @@
 /**
  * Implementation packages of the signing device. They carry no compatibility promise, and none can
- * reach a share. Each uses only those listed before it:
+ * reach the vault. Each uses only those listed before it:
  *
  * <ol>
  *   <li>{@code refusal}: the exception that a failed check throws
@@ -11,6 +11,7 @@
  *   <li>{@code admission}: queue bounds and sender lock-outs
  *   <li>{@code server}: the parts of the message server
  *   <li>{@code guard}: the parts of the guard
+ *   <li>{@code reshare}: the part in a resharing, which is lent a share while it deals
  * </ol>
  */
 @NullMarked

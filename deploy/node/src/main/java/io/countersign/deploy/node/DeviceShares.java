@@ -5,9 +5,13 @@ import io.countersign.deploy.tls.Secrets;
 import io.countersign.device.ShareSource;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Passphrase;
+import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Opens a device's share directory with the passphrase from its passphrase file.
@@ -20,6 +24,18 @@ record DeviceShares(NodeConfig.DevicePart device, Ring ring, String name, Secret
   public ShareVault open() {
     try (Passphrase passphrase = Secrets.passphrase(device.passphraseFile())) {
       return ShareVault.open(device.shares(), ring, name, passphrase, engine);
+    }
+  }
+
+  @Override
+  public Optional<Path> folder() {
+    return Optional.of(device.shares());
+  }
+
+  @Override
+  public VaultKey sealingKey() throws IOException {
+    try (Passphrase passphrase = Secrets.passphrase(device.passphraseFile())) {
+      return ShareVault.sealingKey(device.shares(), passphrase, engine);
     }
   }
 

@@ -80,6 +80,7 @@ public final class PrepareChecks {
     request.requireValidAt(now);
     Ring.KeySet key = key(request.request());
     checkEpoch(key, prepare.plan());
+    EpochCheck.require(ring, key, prepare.plan());
     int index = index(key);
     checkContent(key, request, prepare.content());
     LimitRule.require(ring, key, request.request(), prepare.content(), now);
@@ -242,7 +243,9 @@ public final class PrepareChecks {
               + key.name()
               + ", family "
               + record.family().label()
-              + ": see its log and status");
+              + (KeyEpochs.absent(ring, key.name()).contains(self.name())
+                  ? ": it missed the last resharing and is catching up"
+                  : ": see its log and status"));
     }
     return record;
   }

@@ -1,5 +1,6 @@
 package io.countersign.device.internal.core;
 
+import io.countersign.device.internal.check.EpochCheck;
 import io.countersign.device.internal.check.SessionHeaders;
 import io.countersign.device.internal.check.ShareInventory;
 import io.countersign.device.internal.ledger.Attempt;
@@ -127,6 +128,7 @@ final class AttemptCheck {
    * being signed is no longer the next one.
    */
   private void requireActive(Attempt attempt, SigningRequest asked) {
+    ring.key(asked.key()).ifPresent(key -> EpochCheck.require(ring, key, attempt.plan()));
     long record = attempt.ringRecord();
     if (record != 0 && record != ring.sequence() + 1) {
       throw new RefusalException(

@@ -329,9 +329,18 @@ public final class DeviceCore {
         .request(id.request())
         .filter(open -> failed.culprit() > 0)
         .flatMap(open -> ring.key(open.request().key()))
+        .filter(key -> key.record().families().containsValue(keyId(ledger, id)))
         .map(key -> key.device(failed.culprit()).name())
         .map(name -> Refusal.of(refusal.code(), refusal.check(), name + ": " + refusal.detail()))
         .orElse(refusal);
+  }
+
+  /** Returns the sharing whose device indices an attempt uses; a resharing may have ended it. */
+  private static String keyId(AttemptLedger ledger, Job.Id id) {
+    return ledger
+        .attempt(id.request(), id.attempt())
+        .map(one -> one.plan().keyId().hex())
+        .orElse("");
   }
 
   private Step failed(Step step, Job.Id id, List<String> waiting, Refusal refusal, Instant now) {

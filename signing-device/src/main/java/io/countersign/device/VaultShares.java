@@ -1,0 +1,161 @@
+package io.countersign.device;
+
+import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.device.internal.reshare.OrderJournal;
+import io.countersign.device.internal.reshare.ReshareStorage;
+import io.countersign.protocol.engine.ShareFileException;
+import io.countersign.protocol.engine.VaultKey;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Source;
+import io.countersign.protocol.thresholdrsa.KeyId;
+import io.countersign.protocol.thresholdrsa.KeyShare;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SecretList;
+import io.countersign.protocol.wire.Refusal.Code;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/**
+ * The {@link ReshareStorage} of a running device. Candidates are ordinary share files, so a commit
+ * moves nothing. Journals lie beside them as {@code ORDER.reshare}, where erasure finds them too.
+ */
+final class VaultShares implements ReshareStorage {
+  private static final String JOURNAL = ".reshare";
+
+  private final DeviceSetup setup;
+
+  VaultShares(DeviceSetup setup) {
+    this.setup = setup;
+  }
+
+  private Path folder() throws IOException {
+    return setup
+        .shares()
+        .folder()
+        .orElseThrow(() -> new IOException("its share source has no directory"));
+  }
+
+  private ShareFiles files() throws IOException {
+    return new ShareFiles(folder());
+  }
+
+  @Override
+  public void log(LogEntry entry) throws IOException {
+    try {
+      setup.log().append(List.of(entry)).toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw new IOException("its log cannot be written", e);
+    }
+  }
+
+  @Override
+  public List<OrderJournal> journals() throws IOException {
+    List<OrderJournal> journals = new ArrayList<>();
+    for (Path file : files().list(name -> name.endsWith(JOURNAL))) {
+      try {
+        journals.add(Json.read("reshare:journal", Files.readAllBytes(file), OrderJournal.class));
+      } catch (EvidenceException e) {
+        throw new IOException(
+            file + " is damaged; delete it and order the resharing again (" + e.getMessage() + ")",
+            e);
+      }
+    }
+    return journals;
+  }
+
+  @Override
+  public void write(OrderJournal journal) throws IOException {
+    files().createFolder();
+    DurableFiles.replace(journalFile(journal.order()), Json.write(journal));
+  }
+
+  @Override
+  public void delete(Octets order) throws IOException {
+    Files.deleteIfExists(journalFile(order));
+    DurableFiles.syncDirectory(folder());
+  }
+
+  private Path journalFile(Octets order) throws IOException {
+    return folder().resolve(order.hex() + JOURNAL);
+  }
+
+  @Override
+  public Source source(Ring ring, ReshareOrder order) {
+    return isLoaded(order.source().keyId()) ? Source.READY : Source.NONE;
+  }
+
+  /**
+   * Does not hold the vault's lock, or a reload would stall the guard and all signing for the whole
+   * dealing. A share that is erased meanwhile refuses further use by itself.
+   */
+  @Override
+  public <T> T withOldShare(ReshareOrder order, Function<KeyShare, T> deal) {
+    KeyId id = order.source().keyId();
+    ShareVault.Held held = setup.vault().held(id).orElseThrow(() -> unusable(order));
+    try {
+      return deal.apply(held.share());
+    } catch (IllegalStateException e) {
+      if (setup.vault().held(id).filter(held::equals).isEmpty()) {
+        throw unusable(order);
+      }
+      throw e;
+    }
+  }
+
+  private RefusalException unusable(ReshareOrder order) {
+    return new RefusalException(
+        Code.NOT_READY,
+        "share",
+        "%s cannot use its share of key %s now: see its log and status"
+            .formatted(setup.name(), order.name()));
+  }
+
+  @Override
+  public void store(Ring ring, ReshareOrder order, PublicRecord next, SecretList rows)
+      throws IOException {
+    boolean written = false;
+    try (VaultKey key = setup.shares().sealingKey()) {
+      ShareFiles files = files();
+      for (int row = 0; row < rows.secrets().size(); row++) {
+        byte[] sealed = key.seal(ShareVault.label(next, setup.self().serial(), row), rows.get(row));
+        files.write(files.path(order.name(), next, row), sealed);
+      }
+      written = true;
+    } catch (ShareFileException e) {
+      throw new IOException(e.getMessage(), e);
+    } finally {
+      if (!written) {
+        rows.close();
+      }
+    }
+    KeyShare share = KeyShare.of(next, order.indexOf(setup.name()).orElseThrow(), rows.secrets());
+    setup.vault().stage(new ShareVault.Held(order.name(), next, share), setup.gate());
+  }
+
+  @Override
+  public boolean isStored(String key, KeyId id) throws IOException {
+    return !files().of(key, id).isEmpty();
+  }
+
+  @Override
+  public boolean isLoaded(KeyId id) {
+    return setup.vault().held(id).isPresent();
+  }
+
+  @Override
+  public void destroy(String key, KeyId id) throws IOException {
+    setup.vault().unstage(id);
+    files().destroy(key, id);
+  }
+}

@@ -1,0 +1,59 @@
+package io.countersign.device.internal.reshare;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Source;
+import io.countersign.protocol.thresholdrsa.KeyId;
+import io.countersign.protocol.thresholdrsa.KeyShare;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SecretList;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * The audit log, journals and shares of a {@link Participant}. Every write is durable when its
+ * method returns. Only {@link #store} and {@link #destroy} may be left half done by a crash.
+ */
+public interface ReshareStorage {
+  /** Appends an entry to the audit log. */
+  void log(LogEntry entry) throws IOException;
+
+  /** Returns all journals. */
+  List<OrderJournal> journals() throws IOException;
+
+  /** Creates or replaces the journal of an order. */
+  void write(OrderJournal journal) throws IOException;
+
+  /** Deletes the journal of an order. */
+  void delete(Octets order) throws IOException;
+
+  /** Returns the state of the share from which this device would deal. */
+  Source source(Ring ring, ReshareOrder order);
+
+  /**
+   * Lends the share of the ending epoch for one dealing.
+   *
+   * @throws io.countersign.device.internal.refusal.RefusalException {@code share} or {@code
+   *     share:locked}
+   */
+  <T> T withOldShare(ReshareOrder order, Function<KeyShare, T> deal);
+
+  /**
+   * Stores a verified share of a sharing that a later record may commit.
+   *
+   * @param rows the share; this method takes ownership, even if it fails
+   */
+  void store(Ring ring, ReshareOrder order, PublicRecord next, SecretList rows) throws IOException;
+
+  /** Returns true if any part of a share is on disk. */
+  boolean isStored(String key, KeyId id) throws IOException;
+
+  /** Returns true if a share is in memory. */
+  boolean isLoaded(KeyId id);
+
+  /** Destroys all that is stored of a share. Idempotent. */
+  void destroy(String key, KeyId id) throws IOException;
+}
