@@ -16,6 +16,7 @@ import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.LogStore;
 import io.countersign.protocol.log.NodeIdentity;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.log.TornEnd;
 import io.countersign.protocol.wire.HeadStatement;
 import io.countersign.protocol.wire.HeadWitness;
@@ -123,6 +124,11 @@ public final class DeviceLog implements AutoCloseable {
    */
   public Optional<TornEnd> torn() {
     return log.torn();
+  }
+
+  /** Returns the latest restore of this device from a backup, if any. */
+  Optional<Restoration> restoration() {
+    return log.restoration();
   }
 
   /** Returns the log's latest signed checkpoint. */

@@ -30,6 +30,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
+import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -93,7 +94,7 @@ public final class SigningDevice {
     this.context = context;
     this.setup = setup;
     this.front = front;
-    this.inventory = inventory(setup.vault(), setup.shares());
+    this.inventory = inventory(setup.vault(), setup.shares(), setup.log());
     this.compute =
         context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMPUTE_DISPATCHER));
     this.jobs = new JobRunner(context, setup, compute);
@@ -380,8 +381,13 @@ public final class SigningDevice {
   }
 
   /** Returns a view of the shares that tells the core only which ones exist. */
-  private static ShareInventory inventory(ShareVault vault, ShareSource shares) {
+  private static ShareInventory inventory(ShareVault vault, ShareSource shares, DeviceLog log) {
     return new ShareInventory() {
+      @Override
+      public Optional<String> restoreId() {
+        return log.restoration().map(Restoration::id);
+      }
+
       @Override
       public boolean isUsable(KeyId keyId) {
         return vault.held(keyId).isPresent();

@@ -39,6 +39,8 @@ public final class NodeLog implements Closeable {
   private final Optional<TornEnd> torn;
   private final RecentSeals seals;
   private final Optional<Rollback> rollback;
+  private final Optional<Restoration> restoration;
+  private volatile boolean unsettled;
   private volatile LogHead head;
   private int segment;
   private long length;
@@ -64,6 +66,8 @@ public final class NodeLog implements Closeable {
     this.torn = recovered.torn();
     this.seals = recovered.seals();
     this.rollback = recovered.rollback();
+    this.restoration = recovered.restoration();
+    this.unsettled = recovered.unsettled();
     this.head = recovered.head();
     this.segment = recovered.segment();
     this.length = recovered.length();
@@ -122,7 +126,9 @@ public final class NodeLog implements Closeable {
                       clock.instant(),
                       Optional.empty(),
                       new RecentSeals(),
-                      Optional.empty()));
+                      Optional.empty(),
+                      Optional.empty(),
+                      false));
           log.begin();
           return log;
         });
@@ -197,6 +203,34 @@ public final class NodeLog implements Closeable {
   public synchronized void halt(Rollback found) throws LogUnwritable {
     memory = null; // A later snapshot would let the next startup skip this entry.
     commit(List.of(found.entry()));
+  }
+
+  /** Returns the latest restore from a backup before the log was opened, if any. */
+  public Optional<Restoration> restoration() {
+    return restoration;
+  }
+
+  /** Returns true if the log was restored from a backup, and {@link #settle} has not run since. */
+  public boolean isUnsettled() {
+    return unsettled;
+  }
+
+  /**
+   * Compares a restored log with the highest head that its node ever signed, and accepts the loss
+   * if it lacks that head. Any later rollback halts the node. Thread-safe; blocks on the disk.
+   */
+  public synchronized void settle(Rollback shown) throws LogUnwritable {
+    Restoration restored = restoration.orElseThrow();
+    if (lacks(shown.missing())) {
+      Rollback.fillUpTo(this, shown.missing().n());
+      String reason = "restored from backup " + restored.copy();
+      commit(List.of(shown.entry(), shown.accepted(restored.user(), reason)));
+      seals.clear();
+      seals.add(head);
+    } else {
+      commit(List.of(LogEntry.of(Restoration.COMPLETE, Map.of("id", restored.id()))));
+    }
+    unsettled = false;
   }
 
   /** Returns the remains of an interrupted write that opening moved aside, if any. */

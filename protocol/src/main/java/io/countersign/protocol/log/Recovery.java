@@ -30,6 +30,8 @@ final class Recovery {
    * @param remembered length of the snapshot at the start of the tail, in bytes
    * @param at the time of recovery
    * @param rollback a logged rollback that is not yet accepted
+   * @param restoration the latest restore from a backup
+   * @param unsettled true if no coordinator has shown the node its head since that restore
    */
   record Recovered(
       LogHead head,
@@ -39,7 +41,9 @@ final class Recovery {
       Instant at,
       Optional<TornEnd> torn,
       RecentSeals seals,
-      Optional<Rollback> rollback) {}
+      Optional<Rollback> rollback,
+      Optional<Restoration> restoration,
+      boolean unsettled) {}
 
   Recovered run(Consumer<LogRecord> replay) throws IOException {
     Instant now = clock.instant();
@@ -55,7 +59,16 @@ final class Recovery {
     known.requireWhole(store.name(start.segment()));
     long remembered = segment == start.segment() ? start.remembered() : 0;
     return new Recovered(
-        scan.head(), segment, length, remembered, now, torn, known.seals, known.rollback);
+        scan.head(),
+        segment,
+        length,
+        remembered,
+        now,
+        torn,
+        known.seals,
+        known.rollback,
+        known.restoration,
+        known.unsettled);
   }
 
   /**
@@ -69,6 +82,8 @@ final class Recovery {
     private final RecentSeals seals = new RecentSeals();
     private boolean inSnapshot;
     private Optional<Rollback> rollback = Optional.empty();
+    private Optional<Restoration> restoration = Optional.empty();
+    private boolean unsettled;
 
     Replay(Consumer<LogRecord> reader, ReplayStart start, Instant now) {
       this.reader = reader;
@@ -96,6 +111,12 @@ final class Recovery {
       } else if (record.kind().equals(Rollback.ACCEPTED)) {
         rollback = Optional.empty();
         seals.clear();
+        unsettled = false;
+      } else if (record.kind().equals(Restoration.RESTORED)) {
+        restoration = Restoration.of(record);
+        unsettled = true;
+      } else if (record.kind().equals(Restoration.COMPLETE)) {
+        unsettled = false;
       }
     }
 
@@ -106,7 +127,9 @@ final class Recovery {
       if (record.isEndOfSnapshot(first)) {
         inSnapshot = false;
       } else {
-        reader.accept(record.savedEntry());
+        LogRecord saved = record.savedEntry();
+        restoration = Restoration.of(saved).or(() -> restoration);
+        reader.accept(saved);
       }
     }
 

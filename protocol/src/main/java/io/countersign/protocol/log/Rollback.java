@@ -72,19 +72,20 @@ public record Rollback(LogHead missing, String signature, String shownBy, long f
     try (NodeLog log = NodeLog.openForRepair(store, owner, clock)) {
       Optional<Rollback> pending = log.rollback();
       if (pending.isPresent()) {
-        LogHead missing = pending.get().missing();
-        LogEntry accepted =
-            LogEntry.of(
-                ACCEPTED,
-                Map.of("n", missing.n(), "hash", missing.hash(), "user", user, "reason", reason));
-        fillUpTo(log, missing.n());
+        LogEntry accepted = pending.get().accepted(user, reason);
+        fillUpTo(log, pending.get().missing().n());
         log.commit(List.of(accepted));
       }
       return pending;
     }
   }
 
-  private static void fillUpTo(NodeLog log, long last) throws LogUnwritable {
+  LogEntry accepted(String user, String reason) {
+    return LogEntry.of(
+        ACCEPTED, Map.of("n", missing.n(), "hash", missing.hash(), "user", user, "reason", reason));
+  }
+
+  static void fillUpTo(NodeLog log, long last) throws LogUnwritable {
     if (last - log.head().n() > MAX_LOST) {
       throw new IllegalArgumentException(
           "more than %s log entries are lost: restore a newer copy of the folder, or revoke the node"

@@ -9,6 +9,7 @@
  *   <li>{@link LogVerification} checks a log read-only.
  *   <li>{@link LogStore} is the storage interface, and {@link FileLogStore} implements it.
  *   <li>{@link Halt} and {@link Rollback} describe why a node stopped acting.
+ *   <li>{@link Restoration} marks a log that was restored from a backup.
  * </ul>
  *
  * <h2>Format, version 1</h2>

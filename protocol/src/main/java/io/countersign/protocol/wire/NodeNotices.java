@@ -1,6 +1,7 @@
 package io.countersign.protocol.wire;
 
 import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.log.Restoration;
 import java.util.Optional;
 
 /**
@@ -11,12 +12,13 @@ public final class NodeNotices {
   private NodeNotices() {}
 
   /**
-   * Returns an entry's topic, if it has one: the current configuration record, or one node's log
-   * head.
+   * Returns an entry's topic, if it has one: the current configuration record, the last restore, or
+   * one node's log head.
    */
   public static Optional<String> topic(LogRecord record) {
     return switch (record.kind()) {
       case RecordTaker.KIND -> Optional.of(RecordTaker.KIND);
+      case Restoration.RESTORED -> Optional.of(Restoration.RESTORED);
       case HeadWitness.WITNESS -> Optional.of("head of " + record.text("node"));
       default -> Optional.empty();
     };

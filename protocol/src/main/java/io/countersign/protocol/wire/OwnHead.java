@@ -5,6 +5,7 @@ import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.log.LogUnwritable;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.log.Rollback;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +19,7 @@ public final class OwnHead {
 
   /**
    * Checks the log against the head that a coordinator passed back, and records a rollback in it.
+   * The first rollback after a restore from a backup is expected, and does not halt the node.
    *
    * @param from name of that coordinator
    * @param received heads of all nodes; an honest coordinator passes on one of this node, so at
@@ -30,12 +32,21 @@ public final class OwnHead {
         received.stream()
             .filter(head -> head.node().equals(self.name()))
             .findFirst()
-            .filter(head -> head.formed() && log.lacks(logHead(head)) && head.saidBy(self));
+            .filter(head -> head.formed() && (log.isUnsettled() || log.lacks(logHead(head))))
+            .filter(head -> head.saidBy(self));
     if (lost.isEmpty()) {
       return;
     }
     Rollback rollback =
         new Rollback(logHead(lost.get()), lost.get().signature().hex(), from, log.head().n());
+    if (log.isUnsettled()) {
+      try {
+        log.settle(rollback);
+        return;
+      } catch (LogUnwritable e) {
+        throw new UncheckedIOException(e);
+      }
+    }
     RolledBack halt = new RolledBack(rollback.cause(self.name()) + ". " + Rollback.remedy());
     try {
       log.halt(rollback);

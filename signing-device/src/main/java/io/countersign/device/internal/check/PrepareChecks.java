@@ -4,6 +4,7 @@ import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.KeyEpochs;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -82,6 +83,7 @@ public final class PrepareChecks {
     checkEpoch(key, prepare.plan());
     EpochCheck.require(ring, key, prepare.plan());
     int index = index(key);
+    checkRestore(request.request());
     checkContent(key, request, prepare.content());
     LimitRule.require(ring, key, request.request(), prepare.content(), now);
     PublicRecord record = family(request.request(), key, prepare.plan());
@@ -176,6 +178,24 @@ public final class PrepareChecks {
                     Code.BAD_REQUEST,
                     "request:device",
                     self.name() + " holds no share of key " + key.name()));
+  }
+
+  /** A device that was restored from a backup only helps to sign the record that says so. */
+  private void checkRestore(SigningRequest request) {
+    Optional<String> unlisted =
+        holdings
+            .restoreId()
+            .filter(
+                id ->
+                    ring.policy().custody().restores().stream()
+                        .noneMatch(one -> one.id().equals(id) && one.party().equals(self.name())));
+    if (unlisted.isPresent() && !request.purpose().equals(Purposes.ADMIN)) {
+      throw new RefusalException(
+          Code.NOT_READY,
+          "share:restored",
+          "%s was restored from a backup, and no record says so yet: run 'countersign restore confirm'"
+              .formatted(self.name()));
+    }
   }
 
   private void checkContent(Ring.KeySet key, SignedRequest request, @Nullable Octets content) {

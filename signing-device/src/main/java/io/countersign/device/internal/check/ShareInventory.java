@@ -2,6 +2,7 @@ package io.countersign.device.internal.check;
 
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import java.util.Optional;
 
 /** Tells the checks which shares a device has, without giving access to them. */
 @FunctionalInterface
@@ -18,5 +19,10 @@ public interface ShareInventory {
    */
   default boolean isStored(String key, PublicRecord record) {
     return false;
+  }
+
+  /** Returns the id of the restore that brought the shares back from a backup, if there was one. */
+  default Optional<String> restoreId() {
+    return Optional.empty();
   }
 }
