@@ -2,6 +2,8 @@ package io.countersign.deploy.cli;
 
 import io.countersign.deploy.cli.internal.admin.AdminCommands;
 import io.countersign.deploy.cli.internal.audit.AuditCommands;
+import io.countersign.deploy.cli.internal.backup.BackupCommand;
+import io.countersign.deploy.cli.internal.backup.RestoreCommand;
 import io.countersign.deploy.cli.internal.ca.CaCommands;
 import io.countersign.deploy.cli.internal.card.CardCommands;
 import io.countersign.deploy.cli.internal.ceremony.CeremonyCommands;
@@ -101,6 +103,8 @@ public final class CountersignCommand implements Runnable {
               "Operate a ring",
               List.of(
                   AdminCommands.class,
+                  BackupCommand.class,
+                  RestoreCommand.class,
                   NodeCommands.class,
                   TokenCommands.class,
                   TimestampCommands.class,

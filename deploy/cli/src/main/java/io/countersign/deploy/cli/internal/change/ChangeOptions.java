@@ -60,7 +60,7 @@ public final class ChangeOptions {
     return wait;
   }
 
-  Confirmation confirmation() {
+  public Confirmation confirmation() {
     return confirmation;
   }
 

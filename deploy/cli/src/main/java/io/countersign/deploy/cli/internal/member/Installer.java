@@ -39,7 +39,7 @@ import java.util.Optional;
  * that they lack, and installs each {@link Newcomer} that the ring now lists. An interrupted run
  * can be repeated.
  */
-final class Installer {
+public final class Installer {
   private final Path home;
   private final Welcome welcome;
   private final Ring ring;
@@ -60,7 +60,7 @@ final class Installer {
    * Returns a home directory, unless root would write into another user's. That user's node could
    * not read the files, and could redirect the writes with links.
    */
-  static Path requireOwn(Path home) throws IOException {
+  public static Path requireOwn(Path home) throws IOException {
     String owner = Files.exists(home) ? Files.getOwner(home).getName() : "root";
     if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
       throw new CommandFailure(

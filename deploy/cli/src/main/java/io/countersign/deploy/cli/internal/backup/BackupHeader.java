@@ -1,0 +1,86 @@
+package io.countersign.deploy.cli.internal.backup;
+
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.thresholdrsa.Enc;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/**
+ * The public description of a backup, which its party signs.
+ *
+ * @param v version, 1
+ * @param fingerprint SHA-256 of the ring's record 0, in hex
+ * @param copy id of the copy in the configuration record
+ * @param created epoch milliseconds
+ * @param record number of the party's last configuration record
+ * @param need the number of pieces that give the key
+ */
+record BackupHeader(
+    int v,
+    String ring,
+    String fingerprint,
+    String party,
+    String copy,
+    long created,
+    long record,
+    int need,
+    List<Piece> pieces) {
+  static final String TYPE = "countersign-backup+jws";
+  static final int VERSION = 1;
+  static final int MAX_CHARS = 64 * 1024;
+
+  BackupHeader {
+    Name.require("ring", ring);
+    Name.require("party", party);
+    pieces = List.copyOf(pieces);
+  }
+
+  /**
+   * One custodian's piece of the key.
+   *
+   * @param sealed the piece in a {@link Box} for the custodian, in hex
+   * @param digest SHA-256 of the piece, in hex, which identifies a wrong one
+   */
+  record Piece(Custody.Custodian custodian, String sealed, String digest) {}
+
+  /** Parses a header without verifying its signature. */
+  static BackupHeader of(Jws jws) {
+    byte[] json = jws.payload().toByteArray();
+    Json.version("backup", json, VERSION);
+    return Json.read("backup", json, BackupHeader.class);
+  }
+
+  BackupHeader with(List<Piece> sealed) {
+    return new BackupHeader(v, ring, fingerprint, party, copy, created, record, need, sealed);
+  }
+
+  List<Custody.Custodian> custodians() {
+    return pieces.stream().map(Piece::custodian).toList();
+  }
+
+  /** Returns the bytes that bind a ciphertext to this backup, so that nobody can relabel it. */
+  byte[] context(String use) {
+    return new Enc()
+        .text("countersign/backup")
+        .text(use)
+        .text(ring)
+        .text(fingerprint)
+        .text(party)
+        .text(copy)
+        .text(Long.toString(created))
+        .sha256()
+        .toByteArray();
+  }
+
+  Instant time() {
+    return Instant.ofEpochMilli(created).truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  String describe() {
+    return "copy %s of %s in ring %s, made %s".formatted(copy, party, ring, time());
+  }
+}

@@ -1,0 +1,107 @@
+package io.countersign.deploy.cli.internal.backup;
+
+import io.countersign.agent.ApproverCard;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.bouncycastle.crypto.threshold.ShamirSecretSplitter;
+import org.bouncycastle.crypto.threshold.ShamirSplitSecret;
+import org.bouncycastle.crypto.threshold.ShamirSplitSecretShare;
+
+/** The key of a backup, split among its custodians with Shamir's scheme over GF(256). */
+final class KeyPieces {
+  private static final ShamirSecretSplitter.Algorithm FIELD = ShamirSecretSplitter.Algorithm.AES;
+
+  private final BackupHeader header;
+  private final Map<Integer, byte[]> opened = new TreeMap<>();
+
+  /** Starts to collect the pieces of a backup. */
+  KeyPieces(BackupHeader header) {
+    this.header = header;
+  }
+
+  /** Splits a key, and returns the header with a sealed piece for each custodian. */
+  static BackupHeader split(BackupHeader header, List<Custody.Custodian> custodians, byte[] key)
+      throws IOException {
+    ShamirSplitSecretShare[] shares =
+        ShamirSecretSplitter.getInstance(FIELD, key.length, new SecureRandom())
+            .resplit(key, header.need(), custodians.size())
+            .getSecretShares();
+    List<BackupHeader.Piece> pieces = new ArrayList<>();
+    for (Custody.Custodian custodian : custodians) {
+      byte[] piece = shares[pieces.size()].getEncoded();
+      String sealed = Box.seal(custodian.agreement(), header.context("piece"), piece);
+      pieces.add(new BackupHeader.Piece(custodian, sealed, digest(piece)));
+    }
+    return header.with(pieces);
+  }
+
+  private static String digest(byte[] piece) {
+    return Octets.of(piece).sha256().hex();
+  }
+
+  /**
+   * Decrypts a custodian's piece.
+   *
+   * @return empty if the key is not a custodian's
+   * @throws CommandFailure if it is, and the piece does not open
+   */
+  static Optional<byte[]> open(BackupHeader header, ApproverCard.Agreement card) {
+    String own = HexFormat.of().formatHex(card.publicKey().getEncoded());
+    return header.pieces().stream()
+        .filter(piece -> piece.custodian().agreement().equals(own))
+        .findFirst()
+        .map(
+            piece ->
+                Box.open(card, header.context("piece"), piece.sealed())
+                    .orElseThrow(
+                        () ->
+                            new CommandFailure(
+                                ExitCode.INTEGRITY,
+                                "the piece of %s does not open for %s: its description was altered, so get the file again"
+                                    .formatted(piece.custodian().name(), header.describe()))));
+  }
+
+  /** Adds a decrypted piece, and returns false if it is not one of this backup. */
+  boolean add(byte[] piece) {
+    // With need = 1 all pieces are equal, and any position gives the key.
+    int position =
+        header.pieces().stream().map(BackupHeader.Piece::digest).toList().indexOf(digest(piece));
+    if (position >= 0) {
+      opened.put(position + 1, piece);
+    }
+    return position >= 0;
+  }
+
+  /**
+   * Combines the pieces. The caller wipes the key.
+   *
+   * @throws CommandFailure if there are too few
+   */
+  byte[] key() throws IOException {
+    if (opened.size() < header.need()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "the backup of %s needs %d of its custodians (%s), and has %d: add their cards or pieces"
+              .formatted(
+                  header.party(), header.need(), Copies.names(header.custodians()), opened.size()));
+    }
+    ShamirSplitSecretShare[] shares =
+        opened.entrySet().stream()
+            .limit(header.need())
+            .map(piece -> new ShamirSplitSecretShare(piece.getValue(), piece.getKey()))
+            .toArray(ShamirSplitSecretShare[]::new);
+    return header.need() == 1
+        ? shares[0].getEncoded()
+        : ShamirSplitSecret.getInstance(FIELD, shares).getSecret();
+  }
+}

@@ -1,0 +1,185 @@
+package io.countersign.deploy.cli.internal.backup;
+
+import io.countersign.agent.ApproverCard;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.ceremony.HashWords;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The exchange with custodians who are elsewhere. The replacement makes a key and a {@link
+ * Request}; each custodian compares its words, and answers with their pieces encrypted to that key.
+ */
+final class Release {
+  private static final int VERSION = 1;
+  private static final int MAX_BYTES = 4 << 20;
+  private static final int WORD_BYTES = 16;
+  private static final byte[] CONTEXT =
+      "countersign/backup-release".getBytes(StandardCharsets.US_ASCII);
+
+  private final Path keyFile;
+
+  /**
+   * A public request for pieces.
+   *
+   * @param recipient the replacement's P-256 key, as SubjectPublicKeyInfo in hex
+   * @param backups the signed headers
+   */
+  record Request(int v, String recipient, List<String> backups) {
+    static Request read(Path file) throws IOException {
+      return Release.read(file, Request.class, "a request of 'countersign restore'");
+    }
+
+    List<BackupHeader> headers() {
+      return backups.stream()
+          .map(text -> BackupHeader.of(Jws.parse(text, BackupHeader.TYPE, BackupHeader.MAX_CHARS)))
+          .toList();
+    }
+
+    String words() {
+      byte[] hash = Octets.of(Json.write(this)).sha256().toByteArray();
+      return String.join(" ", HashWords.of(Octets.of(Arrays.copyOf(hash, WORD_BYTES))));
+    }
+
+    Answer answer(List<byte[]> pieces) {
+      return new Answer(
+          VERSION, pieces.stream().map(piece -> Box.seal(recipient, CONTEXT, piece)).toList());
+    }
+  }
+
+  /** A custodian's pieces, each in a {@link Box} for the replacement. */
+  record Answer(int v, List<String> pieces) {}
+
+  /** The replacement's key pair, in hex. */
+  record StoredKey(int v, String spki, String pkcs8) {
+    @Override
+    public String toString() {
+      return "StoredKey[redacted]";
+    }
+  }
+
+  Release(Path workspace) {
+    this.keyFile = workspace.resolve("release.key");
+  }
+
+  /** Returns the request for these backups. Its key stays the same until {@link #end}. */
+  Request request(List<BackupFile> files) throws IOException {
+    if (!Files.exists(keyFile)) {
+      KeyPair fresh = Box.freshKey();
+      HexFormat hex = HexFormat.of();
+      DurableFiles.replace(
+          keyFile,
+          Json.write(
+              new StoredKey(
+                  VERSION,
+                  hex.formatHex(fresh.getPublic().getEncoded()),
+                  hex.formatHex(fresh.getPrivate().getEncoded()))));
+    }
+    return new Request(
+        VERSION, stored().spki(), files.stream().map(file -> file.signedHeader().text()).toList());
+  }
+
+  private StoredKey stored() throws IOException {
+    if (!Files.exists(keyFile)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "this machine has no open request for pieces: run the command without --piece, and send the new request to the custodians");
+    }
+    return read(keyFile, StoredKey.class, "the key of a request");
+  }
+
+  /** Decrypts a custodian's answer, and adds its pieces to their backups. */
+  void add(Path file, Collection<KeyPieces> backups) throws IOException {
+    ApproverCard.Agreement key = key();
+    boolean used = false;
+    for (String box :
+        read(file, Answer.class, "an answer of 'countersign backup release'").pieces()) {
+      Optional<byte[]> piece = Box.open(key, CONTEXT, box);
+      for (KeyPieces backup : backups) {
+        used |= piece.isPresent() && backup.add(piece.get());
+      }
+    }
+    if (!used) {
+      throw new CommandFailure(
+          ExitCode.INTEGRITY,
+          file
+              + " is damaged, or answers another request: have its custodian release their piece again");
+    }
+  }
+
+  private ApproverCard.Agreement key() throws IOException {
+    StoredKey key = stored();
+    try {
+      PKCS8EncodedKeySpec secret = new PKCS8EncodedKeySpec(HexFormat.of().parseHex(key.pkcs8()));
+      return Box.agreement(
+          new KeyPair(
+              Box.publicKey(HexFormat.of().parseHex(key.spki())),
+              KeyFactory.getInstance("EC").generatePrivate(secret)));
+    } catch (GeneralSecurityException e) {
+      throw new CommandFailure(
+          ExitCode.INTEGRITY, keyFile + " is damaged: delete it, and ask the custodians again");
+    }
+  }
+
+  /** Destroys the key, which makes all answers worthless. */
+  void end() throws IOException {
+    if (Files.exists(keyFile)) {
+      Files.write(
+          keyFile,
+          new byte[(int) Files.size(keyFile)],
+          StandardOpenOption.WRITE,
+          StandardOpenOption.SYNC);
+      Files.delete(keyFile);
+    }
+  }
+
+  private static <T> T read(Path file, Class<T> type, String expected) throws IOException {
+    try {
+      byte[] json = compact(file, MAX_BYTES);
+      Json.version("release", json, VERSION);
+      return Json.read("release", json, type);
+    } catch (EvidenceException e) {
+      throw new CommandFailure(
+          ExitCode.INTEGRITY,
+          "%s is not %s (%s): get the file again".formatted(file, expected, e.getMessage()));
+    }
+  }
+
+  /** Recognises an earlier request or answer by its first field, so that it may be replaced. */
+  static Predicate<Octets> startsWith(String field) {
+    return start ->
+        new String(start.toByteArray(), StandardCharsets.US_ASCII)
+            .startsWith("{\"v\":1,\"" + field + "\"");
+  }
+
+  /** Reads a text file without its white space, which mail programs change. */
+  static byte[] compact(Path file, int maxBytes) throws IOException {
+    byte[] bytes = TextFile.bytes(file, maxBytes);
+    if (bytes.length > maxBytes) {
+      throw new EvidenceException("size", "it has more than " + maxBytes + " bytes");
+    }
+    return new String(bytes, StandardCharsets.UTF_8)
+        .replaceAll("[\\s\\h]+", "")
+        .getBytes(StandardCharsets.UTF_8);
+  }
+}

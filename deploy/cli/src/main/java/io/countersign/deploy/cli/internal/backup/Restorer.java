@@ -1,0 +1,177 @@
+package io.countersign.deploy.cli.internal.backup;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.guard.BootClock;
+import io.countersign.deploy.guard.MarkFile;
+import io.countersign.deploy.local.NodeProcess;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.SystemPlace;
+import io.countersign.deploy.node.LogOwners;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.guard.Mark;
+import io.countersign.protocol.guard.Reading;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.log.Restoration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Brings a party back from a verified backup. It builds and checks the directory elsewhere, and one
+ * rename puts it in place, so a crash leaves all of it or nothing.
+ */
+final class Restorer {
+  private final Path home;
+  private final RingFolder folder;
+  private final KnownRing known;
+  private final Clock clock = Clock.systemUTC();
+
+  /** The caller holds the lock of the {@link #workspace}. */
+  Restorer(Path home, KnownRing known) {
+    this.home = home;
+    this.folder = RingFolder.of(home, known.ring().name());
+    this.known = known;
+  }
+
+  /** Returns the directory for unfinished restores, which is on the file system of the rings. */
+  static Path workspace(Path home, String ring) throws IOException {
+    return PrivateFiles.folder(home.resolve("rings").resolve("." + ring + ".restoring"));
+  }
+
+  private Ring.Party party(BackupFile file) {
+    return Parties.require(known.ring(), file.header().party());
+  }
+
+  /**
+   * Returns the ticket if an earlier run restored this copy, and it is not to be restored again.
+   */
+  Optional<Ticket> done(BackupFile file, boolean replace) throws IOException {
+    return Ticket.in(Parties.place(folder, party(file)))
+        .filter(ticket -> ticket.copy().equals(file.header().copy()) && !replace);
+  }
+
+  /** Refuses if the party runs here, or has a directory that may not be moved aside. */
+  void requireFree(BackupFile file, boolean replace) throws IOException {
+    Ring.Party party = party(file);
+    if (party.role() != Role.REQUESTER
+        && new NodeProcess(folder.node(party.name())).find().isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "%s is running here: stop it first, in a local ring with 'countersign node kill %s'"
+              .formatted(party.name(), party.name()));
+    }
+    if (Parties.isHere(folder, party) && !replace) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "%s exists, and is newer than any backup: if it is damaged, add --replace, which moves it aside"
+              .formatted(Parties.place(folder, party)));
+    }
+  }
+
+  /** Restores a party, and wipes the key. */
+  Ticket restore(BackupFile file, byte[] key) throws IOException {
+    Ring.Party party = party(file);
+    Path workspace = workspace(home, known.ring().name());
+    Path staged = workspace.resolve(party.name() + ".new");
+    Ticket ticket = Ticket.fresh(file.header());
+    PrivateFiles.deleteTree(staged);
+    try {
+      Archive.Visitor unpacker = Archive.into(PrivateFiles.folder(staged));
+      file.open(key, content -> Archive.read(content, unpacker));
+      known.writeTo(staged);
+      PrivateFiles.create(staged.resolve(Ticket.FILE), ticket.text() + "\n");
+      prepare(Parties.config(staged, party), party, ticket);
+      syncDirectories(staged);
+      install(staged, party, workspace);
+    } finally {
+      PrivateFiles.deleteTree(staged);
+    }
+    return ticket;
+  }
+
+  /** Checks the directory as its party would, and records the restore in its log. */
+  private void prepare(Path conf, Ring.Party party, Ticket ticket) throws IOException {
+    if (party.role() == Role.REQUESTER) {
+      NodeKeys.open(NodeConfigReader.readClient(conf).sources(), clock).close();
+      return;
+    }
+    NodeConfig node = NodeConfigReader.read(conf);
+    Path staged = conf.resolveSibling("").toAbsolutePath();
+    requireInside(node.log(), staged);
+    try (NodeKeys keys = NodeKeys.open(node, clock);
+        NodeLog log =
+            NodeLog.open(
+                node.log(), LogOwners.of(party.name(), keys.identity()), clock, entry -> {})) {
+      log.commit(
+          List.of(
+              new Restoration(ticket.id(), ticket.copy(), System.getProperty("user.name"))
+                  .entry()));
+      if (node.part() instanceof NodeConfig.DevicePart device && device.guard().isPresent()) {
+        requireInside(device.guard().get().folder(), staged);
+        restartSilence(new MarkFile(device.guard().get().folder(), party.name(), keys.identity()));
+      }
+    }
+  }
+
+  private static void requireInside(Path written, Path staged) {
+    if (!written.startsWith(staged)) {
+      throw new CommandFailure(
+          ExitCode.INTEGRITY,
+          "the backup's node.conf names " + written + ", which is outside its directory");
+    }
+  }
+
+  /**
+   * Keeps the time in storage from counting as silence or absence. The heartbeat counters and an
+   * alarm's hold stay.
+   */
+  private void restartSilence(MarkFile marks) throws IOException {
+    Mark was = marks.read();
+    Reading now = BootClock.ofThisMachine(clock).get();
+    marks.save(Mark.of(now, Duration.ZERO, was.counters(), was.erased()).heldFor(was.heldAt(now)));
+  }
+
+  private static void syncDirectories(Path root) throws IOException {
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path directory : all.filter(Files::isDirectory).toList()) {
+        PrivateFiles.sync(directory);
+      }
+    }
+  }
+
+  private void install(Path staged, Ring.Party party, Path workspace) throws IOException {
+    Path place = Parties.place(folder, party);
+    PrivateFiles.folder(place.resolveSibling(""));
+    if (!folder.exists()) {
+      PrivateFiles.replace(folder.record(), known.records().get(0));
+      DurableFiles.syncParent(folder.path());
+    }
+    Optional<SystemPlace> system = SystemPlace.forHome(home);
+    if (system.isPresent() && party.role() != Role.REQUESTER) {
+      system.get().expose(known.ring().name(), party.name());
+    }
+    if (Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
+      Path remains = workspace.resolve(party.name() + ".remains-" + clock.millis());
+      PrivateFiles.move(place, remains);
+      Console.say(
+          "what was left of %s is in %s: destroy it once it is not needed as evidence"
+              .formatted(party.name(), remains));
+    }
+    PrivateFiles.move(staged, place);
+    Console.say(party.name() + " is restored in " + place);
+  }
+}
