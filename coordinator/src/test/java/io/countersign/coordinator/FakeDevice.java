@@ -4,7 +4,10 @@ import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.reshare.internal.ReshareMessage;
+import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Family;
@@ -41,12 +44,14 @@ public final class FakeDevice {
   private final SecureRandom random = new SecureRandom();
   private final Map<Octets, SessionHeader> headers = new HashMap<>();
   private final List<DeviceProtocol> received = new ArrayList<>();
+  private final FakeHolder holder;
   private boolean lies;
   private int load;
 
   public FakeDevice(TestRing ring, String name) {
     this.ring = ring;
     this.name = name;
+    this.holder = new FakeHolder(ring.ring(), new TestResharing(ring), name);
   }
 
   public String name() {
@@ -74,6 +79,9 @@ public final class FakeDevice {
     }
     if (message instanceof DeviceProtocol.Heads) {
       return new DeviceProtocol.HeadTold(HeadStatement.NONE);
+    }
+    if (message instanceof DeviceProtocol.Reshare m) {
+      return holder.answer(ReshareMessage.of(m)).wire();
     }
     if (message instanceof DeviceProtocol.Veto m) {
       return new DeviceProtocol.Vetoed(m.request(), name);
@@ -135,7 +143,7 @@ public final class FakeDevice {
     if (!header.hash().octets().equals(m.header())) {
       return refused(m.request(), m.plan().attempt(), "header:hash");
     }
-    if (m.approvals().isEmpty()) {
+    if (m.approvals().isEmpty() && !AutomaticRecord.isDeclared(ring.ring(), request.request())) {
       return refused(m.request(), m.plan().attempt(), "quorum");
     }
     headers.put(m.header(), header);

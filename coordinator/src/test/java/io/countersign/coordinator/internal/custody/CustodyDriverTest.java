@@ -1,0 +1,231 @@
+package io.countersign.coordinator.internal.custody;
+
+import static io.countersign.protocol.evidence.RingRecord.SWA;
+import static io.countersign.protocol.testing.TestRing.MAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.FakeHolder.Fault;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.internal.node.Handlers;
+import io.countersign.protocol.reshare.internal.ReshareMessage;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the driver on a 2-of-4 ring, whose commits need three acknowledgements. */
+class CustodyDriverTest {
+  private static final List<String> ALL = List.of("device-1", "device-2", "device-3", "device-4");
+  private static final TestRing MADE = TestRing.of(2, 4, 2, 2);
+
+  private final CustodyBench bench = new CustodyBench(MADE);
+
+  private RingChange change() {
+    return RingChange.of(bench.ring);
+  }
+
+  private void refresh() {
+    bench.take(change().refresh(MAIN));
+  }
+
+  @Test
+  void aRefreshNeedsNoWaitingAndEndsWithReceipts() {
+    refresh();
+    assertThat(bench.order().phase()).isEqualTo(CustodyView.COMMITTING);
+    assertThat(bench.order().acknowledged()).isEqualTo(ALL);
+
+    bench.down.add("device-4");
+    bench.sign();
+    assertThat(bench.view().orders()).isEmpty();
+    assertThat(bench.main().epoch()).isEqualTo(1);
+    assertThat(bench.main().undestroyed()).containsExactly("device-4");
+
+    bench.down.clear();
+    bench.tick(Duration.ofMinutes(1));
+    assertThat(bench.main().destroyed()).isEqualTo(ALL);
+    assertThat(bench.logged("destruction-receipt", "device")).isEqualTo(ALL);
+  }
+
+  @Test
+  void noRunIsUsedUpWhileDevicesAreDownOrLocked() {
+    bench.down.addAll(List.of("device-3", "device-4"));
+    refresh();
+    bench.tick(Duration.ofHours(1));
+    assertThat(bench.order().runs()).isZero();
+    assertThat(bench.order().blocked()).isTrue();
+    assertThat(bench.order().text())
+        .isEqualTo("waiting: waits for device-3 (down: start it), device-4 (down: start it)");
+
+    ALL.subList(0, 3).forEach(name -> bench.holders.get(name).fault = Fault.LOCKED);
+    bench.down.clear();
+    bench.tick(Duration.ZERO);
+    bench.tick(Duration.ofHours(1));
+    assertThat(bench.order().blocked()).isTrue();
+    assertThat(bench.order().text()).contains("device-1 (locked: run 'countersign unlock main')");
+
+    bench.holders.get("device-3").fault = Fault.NONE;
+    bench.tick(Duration.ofMinutes(1));
+    assertThat(bench.order().runs()).isEqualTo(1);
+    assertThat(bench.logged("reshare-planned", "sources"))
+        .containsExactly(List.of("device-3", "device-4"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"WRONG_DEALING, reshare:(sum|range)", "WRONG_SUB_SHARE, reshare:share"})
+  void aWrongSourceIsNamedAndLeftOut(Fault fault, String check) {
+    bench.holders.get("device-1").fault = fault;
+    refresh();
+
+    assertThat(bench.order().culprits())
+        .singleElement()
+        .matches(c -> c.device().equals("device-1") && c.check().matches(check));
+    assertThat(bench.logged("reshare-culprit", "device")).containsExactly("device-1");
+    assertThat(bench.logged("reshare-planned", "sources"))
+        .containsExactly(ALL.subList(0, 2), ALL.subList(1, 3));
+    assertThat(bench.logged("reshare-acknowledged", "epoch")).containsExactly(2L);
+  }
+
+  @Test
+  void aFalseComplaintCostsOnlyTheComplainerItsShare() {
+    bench.holders.get("device-4").fault = Fault.FALSE_COMPLAINT;
+    refresh();
+
+    assertThat(bench.logged("reshare-culprit", "device")).containsExactly("device-4");
+    assertThat(bench.order().runs()).isEqualTo(1);
+    assertThat(bench.order().acknowledged()).isEqualTo(ALL.subList(0, 3));
+  }
+
+  @Test
+  void lostMessagesAreResentAndASilentSourceIsReplacedWithoutBlame() {
+    bench.lost = (to, m) -> m instanceof ReshareMessage.Deal && to.equals("device-1");
+    refresh();
+    assertThat(bench.order().text()).isEqualTo("dealing: waits for device-1");
+
+    bench.lost = bench.lost.or((to, m) -> m instanceof ReshareMessage.Deliver);
+    bench.tick(Distribution.DEADLINE);
+    assertThat(bench.order().phase()).isEqualTo(CustodyView.DELIVERING);
+
+    bench.lost = (to, m) -> false;
+    bench.tick(Duration.ofSeconds(2));
+    assertThat(bench.order().acknowledged()).isEqualTo(ALL);
+    assertThat(bench.order().runs()).isEqualTo(2);
+    assertThat(bench.order().culprits()).isEmpty();
+  }
+
+  @Test
+  void aDeviceThatWasAwayCatchesUpButNotWhileARecordIsRequested() {
+    bench.down.add("device-4");
+    refresh();
+    assertThat(bench.submitted).isEmpty();
+    bench.tick(Invitation.PATIENCE);
+    // The fixture keeps the new shares, so that the fakes can deal again.
+    bench.shares.commit(bench.ring, MAIN, "device-4");
+    bench.tick(Duration.ofHours(1));
+    assertThat(bench.main().absent()).containsExactly("device-4");
+    assertThat(bench.order().cause()).isEqualTo("catch-up");
+    assertThat(bench.order().runs()).isZero();
+
+    byte[] other = TestPeople.draft(bench.ring, change().revoke(TestRing.VISITOR)).octets();
+    RequestState open = bench.accept(MADE.adminRequest(other, Instant.now()), Octets.of(other));
+    bench.down.clear();
+    bench.tick(Duration.ZERO);
+    assertThat(bench.order().text()).isEqualTo("waiting: a request for another record is open");
+
+    bench.expire(open);
+    bench.sign();
+    assertThat(bench.main().absent()).isEmpty();
+  }
+
+  @Test
+  void aScheduledRefreshStartsWhenItIsDue() {
+    bench.take(change().custody(c -> c.with(new Custody.Storage(MAIN, Custody.Storage.FILE, 900))));
+    assertThat(bench.view().orders()).isEmpty();
+
+    bench.tick(Duration.ofSeconds(900));
+    assertThat(bench.logged("reshare-started", "cause")).containsExactly("scheduled");
+    assertThat(bench.submitted).hasSize(1);
+  }
+
+  @Test
+  void aRestartDuringARunLeadsToAHigherEpoch() {
+    bench.lost = (to, m) -> m instanceof ReshareMessage.Deal;
+    refresh();
+    bench.tick(Distribution.DEADLINE);
+    ALL.forEach(name -> bench.holders.get(name).restart());
+    bench.lost = (to, m) -> false;
+    bench.restart();
+
+    assertThat(bench.logged("reshare-acknowledged", "epoch")).containsExactly(3L);
+  }
+
+  @Test
+  void aRequestedRecordIsFinishedUnchangedAfterARestartAndAfterItExpires() {
+    refresh();
+    CustodyEffect.Submit first = bench.lastSubmitted();
+    RequestState open = bench.accept();
+    bench.restart(open);
+    bench.tick(RecordSigning.VALIDITY);
+    assertThat(bench.submitted).hasSize(1);
+
+    bench.restart(bench.expire(open));
+    bench.tick(Duration.ofSeconds(1));
+    assertThat(bench.lastSubmitted().request().id()).isNotEqualTo(first.request().id());
+    assertThat(bench.lastSubmitted().content()).isEqualTo(first.content());
+    assertThat(bench.logged("reshare-started", "epoch")).containsExactly(1L);
+  }
+
+  @Test
+  void ifAnotherRecordTakesTheNumberTheSameSharingIsCommittedNext() {
+    refresh();
+    bench.accept();
+    bench.take(change().revoke(TestRing.VISITOR));
+    bench.sign();
+
+    assertThat(bench.ring.sequence()).isEqualTo(3);
+    assertThat(bench.main().epoch()).isEqualTo(1);
+    assertThat(bench.logged("reshare-started", "epoch")).containsExactly(1L);
+  }
+
+  @Test
+  void aLeavingDeviceIsRevokedAfterItsReceipts() {
+    RingChange change = change();
+    for (String key : List.of(MAIN, SWA)) {
+      var record = bench.ring.key(key).orElseThrow().record();
+      change.reshare(
+          key, 2, ReshareOrder.holders(bench.ring.configuration(), record).subList(0, 3));
+    }
+    new TestPeople(MADE).take(bench.ring, change.leave("device-4"));
+    bench.shares.commit(bench.ring, MAIN);
+    bench.shares.commit(bench.ring, SWA);
+    bench.lost = (to, m) -> to.equals("device-4");
+    bench.tick(Duration.ZERO);
+    bench.tick(Receipts.PATIENCE_WHILE_DOWN);
+    assertThat(bench.submitted).isEmpty();
+
+    bench.lost = (to, m) -> false;
+    bench.tick(Duration.ofSeconds(6));
+    bench.sign();
+    assertThat(bench.ring.revokes("device-4")).isTrue();
+    assertThat(bench.main().destroyed()).contains("device-4");
+    assertThat(bench.view().leaving()).isEmpty();
+  }
+
+  @Test
+  void anUnreadableReplyIsReportedAndEveryInputHasAHandler() {
+    bench.feed(
+        new CustodyInput.FromDevice("device-1", new DeviceProtocol.Reshare("Dealt", Octets.EMPTY)));
+
+    assertThat(bench.unreadable).hasSize(1);
+    Handlers.in(CustodyDriver.class, "take").assertCover(CustodyInput.class);
+  }
+}
