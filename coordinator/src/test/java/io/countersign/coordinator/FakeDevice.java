@@ -47,6 +47,7 @@ public final class FakeDevice {
   private final FakeHolder holder;
   private boolean lies;
   private int load;
+  private TestResharing resharing;
 
   public FakeDevice(TestRing ring, String name) {
     this.ring = ring;
@@ -56,6 +57,11 @@ public final class FakeDevice {
 
   public String name() {
     return name;
+  }
+
+  /** Sets the source of its shares of later epochs, for partial signatures. */
+  public void useSharesOf(TestResharing source) {
+    resharing = source;
   }
 
   public void lie() {
@@ -158,8 +164,10 @@ public final class FakeDevice {
   private DeviceProtocol partial(DeviceProtocol.SignPartially m) {
     SessionHeader header = header(m.header());
     PublicRecord record = record(header, parallel(header));
-    try (KeyShare share =
+    try (KeyShare dealt =
         ring.dealing(key(header).name()).share(parallel(header), index()).load(Engines.best())) {
+      KeyShare share =
+          record.epoch() == 0 ? dealt : resharing.share(key(header).name(), record, index());
       PartialSignature value =
           new PartialSigner(record, share, Engines.best(), random)
               .partial(header, record.encode(header));
