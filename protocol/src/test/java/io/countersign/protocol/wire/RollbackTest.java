@@ -13,6 +13,7 @@ import io.countersign.protocol.log.LogOwner;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeIdentity;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.log.Rollback;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
@@ -156,6 +157,56 @@ class RollbackTest {
     assertThat(accept(old)).isEmpty();
 
     halt(old, lost.get(0));
+  }
+
+  @Test
+  void aRestoredLogAcceptsItsFirstRollbackOnly() throws IOException {
+    markRestored(old);
+    HeadStatement later;
+    Path again;
+    try (NodeLog log = open(old)) {
+      show(log, lost.get(4));
+      lost.forEach(head -> show(log, head));
+      assertThat(log.head().n()).isGreaterThan(lost.get(4).n());
+      again = copy(old, "again");
+      later = write(log, "vote");
+    }
+
+    halt(again, later);
+  }
+
+  @Test
+  void aRestoreThatLostNothingExcusesNoLaterRollback() throws IOException {
+    markRestored(newest);
+    HeadStatement later;
+    Path again;
+    try (NodeLog log = open(newest)) {
+      show(log, lost.get(4));
+      again = copy(newest, "again");
+      later = write(log, "vote");
+    }
+
+    halt(again, later);
+  }
+
+  @Test
+  void aRestoreIsRememberedAcrossSnapshots() throws IOException {
+    markRestored(old);
+    LatestRecords memory = new LatestRecords(NodeNotices::topic);
+    try (NodeLog log = NodeLog.open(FileLogStore.open(old), OWNER, CLOCK, 1, memory::accept)) {
+      log.remember(memory);
+      write(log, "late");
+    }
+
+    try (NodeLog log = open(old)) {
+      assertThat(log.restoration().map(Restoration::id)).contains("id");
+    }
+  }
+
+  private static void markRestored(Path folder) throws IOException {
+    try (NodeLog log = open(folder)) {
+      log.commit(List.of(new Restoration("id", "copy", "ada").entry()));
+    }
   }
 
   private static Optional<Rollback> accept(Path folder) throws IOException {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Asks the ring, if a requester is here, whether a device may come back. */
@@ -28,6 +29,7 @@ final class Originals {
   /** The time that a coordinator may need to notice that a device has just stopped. */
   private static final Duration NOTICE = Duration.ofSeconds(20);
 
+  private static final Set<String> RUNNING = Set.of("up", "no-shares", "record-differs", "halted");
   private static final Duration POLL = Duration.ofMillis(500);
   private static final Duration QUESTION_VALIDITY = Duration.ofMinutes(2);
 
@@ -40,7 +42,7 @@ final class Originals {
       for (String party : parties) {
         requireSwitchedOn(session, ring, party);
       }
-      List<String> running = await(session, NOTICE, up -> up.stream().noneMatch(parties::contains));
+      List<String> running = await(session, RUNNING, NOTICE, up -> up.stream().noneMatch(parties::contains));
       for (String party : parties) {
         if (running.contains(party)) {
           throw new CommandFailure(
@@ -57,14 +59,14 @@ final class Originals {
     }
   }
 
-  /** Returns the devices that answer the coordinator, once they meet a condition or time is up. */
-  static List<String> await(Session session, Duration most, Predicate<List<String>> wanted)
+  /** Returns the devices in one of the states, once they meet a condition or time is up. */
+  static List<String> await(Session session, Set<String> states, Duration most, Predicate<List<String>> wanted)
       throws InterruptedException {
     long deadline = System.nanoTime() + most.toNanos();
     while (true) {
       List<String> up =
           session.api().status().devices().stream()
-              .filter(device -> device.state().equals("up"))
+              .filter(device -> states.contains(device.state()))
               .map(StatusView.DeviceView::name)
               .toList();
       if (wanted.test(up) || System.nanoTime() - deadline > 0) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -101,8 +102,7 @@ final class RestoreRecord {
               .toList();
       while (true) {
         try {
-          return Originals.await(
-              session,
+          return Originals.await(session, Set.of("up"),
               Duration.ofNanos(deadline - System.nanoTime()),
               up -> up.containsAll(devices));
         } catch (ApiException e) {

@@ -1,0 +1,258 @@
+package io.countersign.deploy.cli.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.agent.ApproverCard;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The backup file, the pieces of its key, and the judgement of copies. */
+class BackupTest {
+  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final String DEVICE = "device-1";
+
+  @TempDir private Path folder;
+  private final Ring ring = MADE.freshRing();
+  private final List<ApproverCard.Agreement> cards =
+      Stream.generate(() -> Box.agreement(Box.freshKey())).limit(5).toList();
+
+  private Custody.Copy copy(int need) {
+    List<Custody.Custodian> custodians =
+        IntStream.range(0, cards.size())
+            .mapToObj(
+                i ->
+                    new Custody.Custodian(
+                        "keeper-" + i, Octets.of(cards.get(i).publicKey().getEncoded()).hex()))
+            .toList();
+    String kind = need == 1 ? Custody.Copy.STANDBY : Custody.Copy.BACKUP;
+    return Copies.draft(ring, ring.party(DEVICE).orElseThrow(), kind, need, custodians);
+  }
+
+  private BackupFile write(int need, byte[] content) throws IOException {
+    Custody.Copy copy = copy(need);
+    BackupHeader header =
+        new BackupHeader(
+            1, ring.name(), ring.genesis().hex(), DEVICE, copy.id(), 1, 0, need, List.of());
+    Path path = Files.createTempFile(folder, "", ".backup");
+    try (OutputStream out = Files.newOutputStream(path)) {
+      BackupFile.write(
+          out,
+          header,
+          copy.custodians(),
+          List.of(MADE.text()),
+          MADE.identity(DEVICE),
+          plain -> plain.write(content));
+    }
+    return BackupFile.read(path);
+  }
+
+  private byte[] piece(BackupFile file, int card) {
+    return KeyPieces.open(file.header(), cards.get(card)).orElseThrow();
+  }
+
+  private static byte[] open(BackupFile file, KeyPieces pieces) throws IOException {
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    file.open(pieces.key(), plain -> plain.transferTo(content));
+    return content.toByteArray();
+  }
+
+  private static byte[] bytes(int length) {
+    byte[] bytes = new byte[length];
+    new Random(length).nextBytes(bytes);
+    return bytes;
+  }
+
+  private void sign(RingChange change) {
+    new TestPeople(MADE).take(ring, change);
+  }
+
+  private BackupFile listed() throws IOException {
+    sign(RingChange.of(ring).custody(custody -> custody.with(copy(2))));
+    return write(2, bytes(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 5})
+  void exactlyTheSetsOfEnoughCustodiansOpenIt(int need) throws IOException {
+    BackupFile file = write(need, bytes(100));
+    List<byte[]> all =
+        IntStream.range(0, cards.size()).mapToObj(card -> piece(file, card)).toList();
+    for (int set = 0; set < 1 << cards.size(); set++) {
+      KeyPieces pieces = new KeyPieces(file.header());
+      BitSet.valueOf(new long[] {set}).stream()
+          .forEach(
+              card -> {
+                pieces.add(all.get(card));
+                pieces.add(all.get(card));
+              });
+      if (Integer.bitCount(set) >= need) {
+        assertThat(open(file, pieces)).isEqualTo(bytes(100));
+      } else {
+        assertThatThrownBy(pieces::key).hasMessageContaining("needs " + need);
+      }
+    }
+  }
+
+  @Test
+  void noPieceOfSeveralIsTheKey() throws IOException {
+    BackupFile file = write(2, bytes(100));
+    for (int card = 0; card < cards.size(); card++) {
+      byte[] piece = piece(file, card);
+      assertThatThrownBy(() -> file.open(piece, InputStream::readAllBytes))
+          .hasMessageContaining("does not decrypt");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, Chunks.PLAIN_BYTES - 1, Chunks.PLAIN_BYTES, 2 * Chunks.PLAIN_BYTES + 1})
+  void contentOfAnyLengthComesBack(int length) throws IOException {
+    BackupFile file = write(1, bytes(length));
+    KeyPieces pieces = new KeyPieces(file.header());
+    pieces.add(piece(file, 0));
+
+    file.verify(ring);
+    assertThat(open(file, pieces)).isEqualTo(bytes(length));
+  }
+
+  @Test
+  void anAlteredOrCutFileIsRefused() throws IOException {
+    byte[] whole = Files.readAllBytes(write(2, bytes(5000)).path());
+    Path path = folder.resolve("damaged");
+    for (int at = 0; at < whole.length; at += at < 30 || whole.length - at < 500 ? 7 : 401) {
+      byte[] altered = whole.clone();
+      altered[at] ^= 1;
+      for (byte[] content :
+          List.of(altered, Arrays.copyOf(whole, at), Arrays.copyOf(whole, whole.length + 1))) {
+        Files.write(path, content);
+        assertThatThrownBy(() -> BackupFile.read(path).verify(ring))
+            .as("at " + at)
+            .isInstanceOf(CommandFailure.class);
+      }
+    }
+  }
+
+  @Test
+  void aPieceCannotBeRelabelledAsAnotherPartys() throws IOException {
+    BackupHeader real = write(2, bytes(1)).header();
+    BackupHeader relabelled =
+        new BackupHeader(
+            1,
+            real.ring(),
+            real.fingerprint(),
+            "operator",
+            real.copy(),
+            real.created(),
+            0,
+            2,
+            real.pieces());
+
+    assertThatThrownBy(() -> KeyPieces.open(relabelled, cards.get(0)))
+        .hasMessageContaining("altered");
+  }
+
+  @Test
+  void answersSurviveMailAndServeOnlyTheirRequest() throws IOException {
+    BackupFile file = write(2, bytes(9));
+    Release release = new Release(folder);
+    Release.Request request = release.request(List.of(file));
+    String answer =
+        new String(
+            Json.write(request.answer(List.of(piece(file, 1), piece(file, 4)))),
+            StandardCharsets.UTF_8);
+    Path mailed =
+        Files.writeString(
+            folder.resolve("piece"), "\ufeff" + answer.replaceAll(".{72}", "$0 \r\n"));
+    KeyPieces pieces = new KeyPieces(file.header());
+
+    release.add(mailed, List.of(pieces));
+    assertThat(open(file, pieces)).isEqualTo(bytes(9));
+
+    release.end();
+    assertThat(release.request(List.of(file)).words()).isNotEqualTo(request.words());
+    assertThatThrownBy(() -> release.add(mailed, List.of(pieces)))
+        .hasMessageContaining("another request");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"../escaped", "keys/../../escaped", "/escaped", ".."})
+  void nothingIsUnpackedOutsideTheDirectory(String name) throws IOException {
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (ZipOutputStream zip = new ZipOutputStream(packed)) {
+      zip.putNextEntry(new ZipEntry(name));
+    }
+    List<String> seen = new ArrayList<>();
+
+    assertThatThrownBy(
+            () ->
+                Archive.read(
+                    new ByteArrayInputStream(packed.toByteArray()),
+                    (entry, content) -> seen.add(entry)))
+        .hasMessageContaining("outside");
+    assertThat(seen).isEmpty();
+  }
+
+  @Test
+  void aRefreshMakesACopyPartlyAndThenWhollyStale() throws IOException {
+    BackupFile file = listed();
+    assertThat(Copies.statusLines(ring).get(1)).endsWith("current");
+    TestResharing resharing = new TestResharing(MADE);
+
+    sign(RingChange.of(ring).refresh(TestRing.MAIN));
+    resharing.commit(ring, TestRing.MAIN);
+    assertThatThrownBy(() -> Copies.requireRestorable(ring, file, false))
+        .hasMessageContainingAll("key main", "--partial");
+    assertThat(Copies.requireRestorable(ring, file, true).party()).isEqualTo(DEVICE);
+
+    sign(RingChange.of(ring).refresh(RingRecord.SWA));
+    resharing.commit(ring, RingRecord.SWA);
+    assertThatThrownBy(() -> Copies.requireRestorable(ring, file, true))
+        .hasMessageContaining("is stale");
+    assertThat(Copies.statusLines(ring).get(1)).contains("stale", "countersign backup " + DEVICE);
+  }
+
+  @Test
+  void anUnlistedCopyAnotherTlsKeyAndARevokedDeviceAreRefused() throws IOException {
+    BackupFile file = listed();
+    BackupFile unlisted = write(3, bytes(1));
+    assertThatThrownBy(() -> Copies.requireRestorable(ring, unlisted, true))
+        .hasMessageContaining("is not a copy");
+
+    sign(RingChange.of(ring).renew(DEVICE, TestRing.freshCertificate(DEVICE), false));
+    assertThatThrownBy(() -> Copies.requireRestorable(ring, file, true))
+        .hasMessageContaining("TLS key");
+
+    sign(RingChange.of(ring).revoke(DEVICE));
+    assertThatThrownBy(() -> Copies.requireRestorable(ring, file, true))
+        .hasMessageContaining("is revoked");
+  }
+}
