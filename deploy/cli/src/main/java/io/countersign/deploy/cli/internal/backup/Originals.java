@@ -42,7 +42,8 @@ final class Originals {
       for (String party : parties) {
         requireSwitchedOn(session, ring, party);
       }
-      List<String> running = await(session, RUNNING, NOTICE, up -> up.stream().noneMatch(parties::contains));
+      List<String> running =
+          await(session, RUNNING, NOTICE, up -> up.stream().noneMatch(parties::contains));
       for (String party : parties) {
         if (running.contains(party)) {
           throw new CommandFailure(
@@ -60,7 +61,8 @@ final class Originals {
   }
 
   /** Returns the devices in one of the states, once they meet a condition or time is up. */
-  static List<String> await(Session session, Set<String> states, Duration most, Predicate<List<String>> wanted)
+  static List<String> await(
+      Session session, Set<String> states, Duration most, Predicate<List<String>> wanted)
       throws InterruptedException {
     long deadline = System.nanoTime() + most.toNanos();
     while (true) {

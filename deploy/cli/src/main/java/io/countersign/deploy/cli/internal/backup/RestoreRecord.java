@@ -102,7 +102,9 @@ final class RestoreRecord {
               .toList();
       while (true) {
         try {
-          return Originals.await(session, Set.of("up"),
+          return Originals.await(
+              session,
+              Set.of("up"),
               Duration.ofNanos(deadline - System.nanoTime()),
               up -> up.containsAll(devices));
         } catch (ApiException e) {
