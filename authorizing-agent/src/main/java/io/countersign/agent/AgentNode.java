@@ -15,6 +15,7 @@ import io.countersign.protocol.internal.node.ContentReceiver;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.internal.node.NoticeLog;
+import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.time.NodeClock;
@@ -32,9 +33,11 @@ import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.protocol.wire.WireException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -51,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 public final class AgentNode {
   private static final int REQUEST_ID_BYTES = 32;
   private static final String REFUSED = "refused";
+  private static final int ANSWERS_AT_ONCE = 16;
 
   private final ActorContext<Message> context;
   private final AgentSetup setup;
@@ -64,6 +68,10 @@ public final class AgentNode {
   private final Map<String, ActorRef<AgentActor.Message>> agents = new LinkedHashMap<>();
   private final HeadSpeaker speaker;
   private final ContentReceiver largeContent;
+
+  /** The answers that cards are computing, each as request id and agent. */
+  private final Set<List<Object>> answering = new HashSet<>();
+
   private HeadWitness heads;
 
   /** The node's messages. Only {@link FromWire} comes from the network. */
@@ -92,6 +100,13 @@ public final class AgentNode {
       implements Message {}
 
   private record RecordLogged(Ring.Next next) implements Message {}
+
+  private record CardAnswered(
+      String to,
+      AgentProtocol.AskAnswer ask,
+      @Nullable UnlockAnswer answer,
+      @Nullable Throwable failure)
+      implements Message {}
 
   enum Flush implements Message {
     REFUSALS
@@ -186,6 +201,7 @@ public final class AgentNode {
         .onMessage(FromWire.class, this::onWire)
         .onMessage(Answer.class, m -> send(m.to(), m.message()))
         .onMessage(Noted.class, this::onNoted)
+        .onMessage(CardAnswered.class, this::onCardAnswered)
         .onMessage(Flush.class, m -> onFlush())
         .onMessage(Recorded.class, m -> onRecorded())
         .onMessage(RecordStored.class, this::onRecordStored)
@@ -219,6 +235,9 @@ public final class AgentNode {
         forwarded = forward(opened.from(), next.ask(), next.chain(), release);
         return forwarded ? Behaviors.same() : onAskWithoutCard(opened.from(), next.ask());
       }
+      if (opened.message() instanceof AgentProtocol.AskAnswer ask) {
+        return onAskAnswer(opened.from(), ask);
+      }
       if (opened.message() instanceof AgentProtocol.AgentProbe probe) {
         return send(opened.from(), state(probe.id()));
       }
@@ -238,6 +257,51 @@ public final class AgentNode {
         release.run();
       }
     }
+  }
+
+  private Behavior<Message> onAskAnswer(String from, AgentProtocol.AskAnswer ask) {
+    ApproverCard card =
+        hosted.stream()
+            .map(HostedAgent::card)
+            .filter(
+                one -> one.name().equals(ask.agent()) && ask.request().length() == REQUEST_ID_BYTES)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new WireException(
+                        "wire:payload", "malformed request id, or no such card on this node"));
+    if (answering.size() < ANSWERS_AT_ONCE && answering.add(List.of(ask.request(), ask.agent()))) {
+      Ring ring = setup.ring().snapshot();
+      context.pipeToSelf(
+          signers.run(() -> CardAnswers.ofMachine(ring, card, ask, setup.clock().instant())),
+          (answer, failure) -> new CardAnswered(from, ask, answer, failure));
+    }
+    return Behaviors.same();
+  }
+
+  /** Sends an unlock answer once the log says that it was given (I7). */
+  private Behavior<Message> onCardAnswered(CardAnswered done) {
+    AgentProtocol.AskAnswer ask = done.ask();
+    UnlockAnswer answer = done.answer();
+    answering.remove(List.of(ask.request(), ask.agent()));
+    if (answer == null) {
+      Throwable failure = Objects.requireNonNull(done.failure());
+      Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+      String check = cause instanceof EvidenceException e ? e.check() : "card";
+      logRefusal(new Effect.Note(ask.request(), check, String.valueOf(cause.getMessage())));
+      return Behaviors.same();
+    }
+    LogEntry entry =
+        LogEntry.of(
+            "unlock-answered",
+            ask.request().hex(),
+            Map.of("agent", ask.agent(), "device", ask.device(), "offer", answer.offer().hex()));
+    var reply = new AgentProtocol.Answered(ask.request(), ask.device(), answer);
+    context.pipeToSelf(
+        log.submit(List.of(entry)),
+        (written, failure) ->
+            failure == null ? new Answer(done.to(), reply) : new LogLost(failure));
+    return Behaviors.same();
   }
 
   private static Runnable both(Runnable first, Runnable second) {

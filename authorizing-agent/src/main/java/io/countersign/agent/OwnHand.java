@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.internal.unlock.AddressedAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +114,51 @@ public final class OwnHand {
           check.sign(check.approvalOf(step.at().verified(), validFor), step.after(), card));
     }
     return approvals;
+  }
+
+  /**
+   * Answers the unlock offers of the devices at which the person may approve a request. Call it
+   * only once they have decided to. One device's bad offer does not keep the others locked.
+   *
+   * @param offers compact JWS by device, from an untrusted source; empty for a device that is down
+   * @param notes receives a sentence for each device that gets no answer
+   * @return the answers, to be submitted like approvals
+   * @throws EvidenceException as {@link #approve}
+   */
+  public List<String> answers(
+      Octets id,
+      String signedRequest,
+      @Nullable Octets content,
+      Map<String, String> offers,
+      Consumer<String> notes) {
+    List<String> answers = new ArrayList<>();
+    for (Entitlement at : entitlements(id, signedRequest, content)) {
+      String device = at.device();
+      String offer = offers.get(device);
+      if (offer == null) {
+        continue;
+      }
+      if (offer.isEmpty()) {
+        notes.accept(
+            device
+                + " is down or still starting, so your approval cannot unlock its share. If the request needs it, approve again when it is back");
+        continue;
+      }
+      try {
+        answers.add(
+            new AddressedAnswer(
+                    device, CardAnswers.answer(ring, card, at.verified().signed(), device, offer))
+                .word());
+      } catch (EvidenceException e) {
+        notes.accept(
+            e.check().equals(CardAnswers.NO_PART)
+                ? "your card is newer than the lock of %s, so others must unlock it once; your approval counts"
+                    .formatted(device)
+                : "WARNING: the unlock offer of %s is not valid and gets no answer; tell your administrator: %s"
+                    .formatted(device, e.getMessage()));
+      }
+    }
+    return answers;
   }
 
   /** A device at which the person may approve a verified request. */

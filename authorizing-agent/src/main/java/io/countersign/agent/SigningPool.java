@@ -12,6 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * A small thread pool with a bounded queue, on which cards sign so that they block no actor.
@@ -57,18 +58,22 @@ final class SigningPool implements AutoCloseable {
    */
   CompletionStage<String> sign(ApproverCard card, Ring.Agent agent, Effect.SignWithCard sign) {
     Jws.Signer signer = bytes -> signAndVerify(card, agent, bytes);
+    return run(
+        () ->
+            sign.after()
+                .map(
+                    after ->
+                        SignedApproval.sign(
+                            sign.approval(), AgentKind.MACHINE, after, agent.serial(), signer))
+                .orElseGet(() -> SignedApproval.sign(sign.approval(), agent.serial(), signer))
+                .jws()
+                .text());
+  }
+
+  /** Runs an operation of a card. The result fails if the card fails or the queue is full. */
+  <T> CompletionStage<T> run(Supplier<T> operation) {
     try {
-      return CompletableFuture.supplyAsync(
-          () ->
-              sign.after()
-                  .map(
-                      after ->
-                          SignedApproval.sign(
-                              sign.approval(), AgentKind.MACHINE, after, agent.serial(), signer))
-                  .orElseGet(() -> SignedApproval.sign(sign.approval(), agent.serial(), signer))
-                  .jws()
-                  .text(),
-          executor);
+      return CompletableFuture.supplyAsync(operation, executor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
     }

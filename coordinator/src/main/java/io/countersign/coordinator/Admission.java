@@ -2,7 +2,9 @@ package io.countersign.coordinator;
 
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.request.Decisions;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -10,9 +12,11 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -49,8 +53,30 @@ public final class Admission {
           content.get().toByteArray(),
           ring); // Must be the next configuration record (I3).
     }
+    requireUnlockable(request.request(), content, ring);
     ExpiryCheck.check(request.request(), content, ring, now);
     return request;
+  }
+
+  private static void requireUnlockable(
+      SigningRequest request, Optional<Octets> content, Ring ring) {
+    if (request.purpose().equals(Grant.PURPOSE)
+        && ring.policy().custody().unlock(request.key()).equals(Custody.Storage.REQUEST)) {
+      throw new EvidenceException(
+          "unlock:grant",
+          "key %s has unlock = request, so each signature needs its approvers: use a batch, or unlock = arming"
+              .formatted(request.key()));
+    }
+    if (UnlockDocument.isRequested(request)) {
+      UnlockDocument document = UnlockDocument.read(request, content.orElse(null));
+      Ring.KeySet key = ring.key(request.key()).orElseThrow();
+      if (ring.formatVersion() < AccessPolicy.RECORD_VERSION
+          || !document.ring().equals(ring.genesis().hex())
+          || !document.devices().stream().allMatch(device -> key.indexOf(device).isPresent())) {
+        throw new EvidenceException(
+            "unlock:document", "it must name this ring, and devices that lock key " + key.name());
+      }
+    }
   }
 
   /**

@@ -25,6 +25,7 @@ import io.countersign.coordinator.internal.entity.RequestNotice;
 import io.countersign.coordinator.internal.entity.RequestServices;
 import io.countersign.coordinator.internal.event.EvidenceWriter;
 import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.coordinator.internal.health.LockReports;
 import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
 import io.countersign.coordinator.internal.node.CustodyActor;
@@ -276,6 +277,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             m -> onChannelNotice(m.notice()))
         .onMessage(CoordinatorCommand.GetFormatVersions.class, this::onGetFormatVersions)
         .onMessage(CoordinatorCommand.GetTally.class, this::onGetTally)
+        .onMessage(CoordinatorCommand.GetLocks.class, this::onGetLocks)
         .onMessage(
             CoordinatorCommand.AskTokens.class, m -> !m.question().changes(), this::onAskTokens)
         .onMessage(CoordinatorCommand.ListRequests.class, this::onList)
@@ -363,6 +365,11 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   private Behavior<Message> onGetFormatVersions(CoordinatorCommand.GetFormatVersions message) {
     channel.tell(new SecureChannel.ShowVersions(message.replyTo()));
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> onGetLocks(CoordinatorCommand.GetLocks message) {
+    message.replyTo().tell(LockReports.view(ring.snapshot(), board.latest()));
     return Behaviors.same();
   }
 

@@ -123,8 +123,10 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
    *
    * @param byDevice for each device at which the approver is entitled, the compact JWS of its
    *     approvals; in chain order if the key is chained
+   * @param offers the unlock offers that the approver has yet to answer, by device; an empty one
+   *     stands for a device that is down
    */
-  record Chains(Map<String, List<String>> byDevice) implements Reply {}
+  record Chains(Map<String, List<String>> byDevice, Map<String, String> offers) implements Reply {}
 
   /**
    * Cancels an open request. A request that has ended is unchanged.
@@ -161,6 +163,9 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
 
   /** The reply to {@link GetCustody}. */
   record Shares(CustodyView view) implements Reply {}
+
+  /** Asks for the state of the shares that approvers lock. */
+  record GetLocks(ActorRef<LocksView> replyTo) implements CoordinatorCommand {}
 
   /** Asks for the metrics counted since this coordinator started. */
   record GetTally(ActorRef<CountsView> replyTo) implements CoordinatorCommand {}

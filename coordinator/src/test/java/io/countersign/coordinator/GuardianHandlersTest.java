@@ -28,6 +28,7 @@ class GuardianHandlersTest {
             CoordinatorCommand.FromNetwork.class,
             CoordinatorCommand.GetFormatVersions.class,
             CoordinatorCommand.GetTally.class,
+            CoordinatorCommand.GetLocks.class,
             CoordinatorCommand.ListRequests.class,
             CoordinatorCommand.ListForAgent.class);
   }

@@ -43,9 +43,16 @@ final class InboxRoutes {
   private final AgentCalls calls;
   private final CaRoutes authority;
 
-  /** An {@link InboxView} with the approvals at the caller's devices, in a ring of version 3. */
+  /**
+   * An {@link InboxView} with the approvals and unlock offers at the caller's devices, in a ring of
+   * version 3.
+   */
   record ChainedView(
-      RequestView view, String request, boolean content, Map<String, List<String>> chains) {}
+      RequestView view,
+      String request,
+      boolean content,
+      Map<String, List<String>> chains,
+      Map<String, String> offers) {}
 
   /** The body of a decision: the compact JWS that the agent's card signed, separated by spaces. */
   record EvidenceBody(String evidence) {}
@@ -212,11 +219,17 @@ final class InboxRoutes {
         .thenApply(
             reply ->
                 reply instanceof CoordinatorCommand.Chains chains
-                    ? chains.byDevice()
-                    : Map.<String, List<String>>of())
+                    ? chains
+                    : new CoordinatorCommand.Chains(Map.of(), Map.of()))
         .thenApply(
             chains ->
-                Routes.ok(new ChainedView(view.view(), view.request(), view.content(), chains)));
+                Routes.ok(
+                    new ChainedView(
+                        view.view(),
+                        view.request(),
+                        view.content(),
+                        chains.byDevice(),
+                        chains.offers())));
   }
 
   private static HttpResponse document(CoordinatorCommand.Found found) {

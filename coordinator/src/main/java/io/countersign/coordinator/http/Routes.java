@@ -203,6 +203,9 @@ final class Routes {
         path("challenge", () -> get(() -> complete(inbox.challenge()))),
         path("formats", () -> onGet(this::formats)),
         path(
+            "locks",
+            () -> onGet(() -> asker.ask(CoordinatorCommand.GetLocks::new).thenApply(Routes::ok))),
+        path(
             "status",
             () ->
                 onGet(

@@ -1,6 +1,7 @@
 package io.countersign.protocol.engine;
 
 import java.util.Arrays;
+import java.util.function.UnaryOperator;
 
 /**
  * A P-256 private key for ECDH: either a party's long-term key, listed in the configuration record,
@@ -10,7 +11,7 @@ import java.util.Arrays;
  * guaranteed. Thread-safe until closed.
  */
 public abstract sealed class AgreementKey implements AutoCloseable
-    permits OpensslAgreementKey, HeapAgreementKey {
+    permits OpensslAgreementKey, HeapAgreementKey, CardAgreementKey {
   private final IdentityPublicKey publicKey;
 
   AgreementKey(IdentityPublicKey publicKey) {
@@ -37,6 +38,20 @@ public abstract sealed class AgreementKey implements AutoCloseable
   /** Generates an ephemeral key from the implementation's own secure random source. */
   public static AgreementKey fresh() {
     return LibcryptoAgreement.USABLE ? OpensslAgreementKey.generate() : HeapAgreementKey.generate();
+  }
+
+  /**
+   * Wraps a key on a card. With {@link SessionKey} it can only send, beside its {@link #ephemeral}.
+   *
+   * @param ecdh maps a peer's SubjectPublicKeyInfo to the raw shared secret
+   */
+  public static AgreementKey onCard(byte[] spki, UnaryOperator<byte[]> ecdh) {
+    return new CardAgreementKey(spki, ecdh);
+  }
+
+  /** Generates an ephemeral key that {@link SessionKey#toRecipient} can combine with this one. */
+  public AgreementKey ephemeral() {
+    return fresh();
   }
 
   /** Returns a copy of the public key as SubjectPublicKeyInfo DER, 91 bytes. */

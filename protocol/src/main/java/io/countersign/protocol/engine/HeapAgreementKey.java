@@ -1,6 +1,7 @@
 package io.countersign.protocol.engine;
 
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -86,32 +87,33 @@ final class HeapAgreementKey extends AgreementKey {
   @Override
   public DerivedKey secretWith(byte[] peer, byte[] salt, byte[] info) {
     point(peer);
-    byte[] agreed = agree(peer);
-    try {
-      return new HeapDerivedKey(Hkdf.derive(agreed, salt, info));
-    } finally {
-      Arrays.fill(agreed, (byte) 0);
-    }
+    return derived(salt, info, agree(peer));
   }
 
   @Override
   DerivedKey secretWith(byte[] peer, AgreementKey also, byte[] alsoPeer, byte[] salt, byte[] info) {
-    if (!(also instanceof HeapAgreementKey second)) {
-      throw mixed();
-    }
     point(peer);
     point(alsoPeer);
-    byte[] agreed = new byte[2 * P256.SCALAR_BYTES];
-    byte[] one = agree(peer);
-    byte[] two = second.agree(alsoPeer);
-    System.arraycopy(one, 0, agreed, 0, one.length);
-    System.arraycopy(two, 0, agreed, one.length, two.length);
+    if (also instanceof CardAgreementKey card) {
+      return derived(salt, info, agree(peer), card.agree(alsoPeer));
+    }
+    if (also instanceof HeapAgreementKey second) {
+      return derived(salt, info, agree(peer), second.agree(alsoPeer));
+    }
+    throw mixed();
+  }
+
+  /** Derives a key from the concatenation of ECDH secrets, and wipes them. */
+  static DerivedKey derived(byte[] salt, byte[] info, byte[]... secrets) {
+    ByteBuffer agreed = ByteBuffer.allocate(secrets.length * P256.SCALAR_BYTES);
     try {
-      return new HeapDerivedKey(Hkdf.derive(agreed, salt, info));
-    } finally {
-      for (byte[] secret : new byte[][] {one, two, agreed}) {
+      for (byte[] secret : secrets) {
+        agreed.put(secret);
         Arrays.fill(secret, (byte) 0);
       }
+      return new HeapDerivedKey(Hkdf.derive(agreed.array(), salt, info));
+    } finally {
+      Arrays.fill(agreed.array(), (byte) 0);
     }
   }
 

@@ -2,6 +2,7 @@ package io.countersign.protocol.wire;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,25 @@ public sealed interface AgentProtocol extends WireMessage {
    */
   record Approved(Octets request, String agent, String device, String approval)
       implements AgentProtocol {}
+
+  /**
+   * Asks a machine to answer its device's unlock offer, for a request that it has approved. It is
+   * sent only in a ring whose records are of version 3. A refusal is logged and has no reply.
+   *
+   * @param approval the machine's own approval
+   * @param offer the device's JWS
+   */
+  record AskAnswer(
+      Octets request,
+      String agent,
+      String device,
+      String signedRequest,
+      String approval,
+      String offer)
+      implements AgentProtocol {}
+
+  /** The reply to {@link AskAnswer}. */
+  record Answered(Octets request, String device, UnlockAnswer answer) implements AgentProtocol {}
 
   /**
    * Reports that the agent refused, or that the node cannot ask the agent.

@@ -82,6 +82,9 @@ final class Messages {
                 List.of("d.e.f"),
                 List.of(new UnlockAnswer("ann", HEADER, filled(91, 3), filled(80, 4)))),
             new DeviceProtocol.Relock(REQUEST),
+            new AgentProtocol.AskAnswer(REQUEST, "ann", "amber", "a.b.c", "d.e.f", "g.h.i"),
+            new AgentProtocol.Answered(
+                REQUEST, "amber", new UnlockAnswer("ann", HEADER, filled(91, 3), filled(80, 4))),
             new DeviceProtocol.Unlocking(
                 REQUEST, 2, List.of("ann"), List.of("bob"), "", false, "void"),
             new Refused(REQUEST, 1, "amber", Refusal.notAuthorized("quorum", "1 of 2", 1, 2)),

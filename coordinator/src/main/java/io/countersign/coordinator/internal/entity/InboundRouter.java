@@ -43,6 +43,8 @@ public record InboundRouter(
     } else if (message instanceof DeviceProtocol.Halted
         || message instanceof AgentProtocol.AgentHalted) {
       monitor.tell(new HealthMonitor.Answered(from, message));
+    } else if (message instanceof DeviceProtocol.Locks locks) {
+      monitor.tell(new HealthMonitor.LocksReported(from, locks));
     } else if (message instanceof DeviceProtocol.HeadTold told) {
       onHead(from, told.head());
     } else if (message instanceof AgentProtocol.AgentHeadTold told) {

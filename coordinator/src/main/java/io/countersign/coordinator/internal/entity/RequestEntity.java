@@ -228,7 +228,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .tell(
             visible
                 ? new CoordinatorCommand.Chains(
-                    steps.quorumView(current(stored)).chainsOf(asked.agent()))
+                    steps.quorumView(current(stored)).chainsOf(asked.agent()),
+                    steps.quorumView(stored).offersFor(asked.agent()))
                 : new CoordinatorCommand.NotFound(id));
     return Effect().none();
   }

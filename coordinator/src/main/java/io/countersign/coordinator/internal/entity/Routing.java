@@ -30,6 +30,12 @@ final class Routing {
     if (message instanceof AgentProtocol.Approved m) {
       return Optional.of(m.request());
     }
+    if (message instanceof DeviceProtocol.Unlocking m) {
+      return Optional.of(m.request());
+    }
+    if (message instanceof AgentProtocol.Answered m) {
+      return Optional.of(m.request());
+    }
     if (message instanceof AgentProtocol.Declined m) {
       return Optional.of(m.request());
     }

@@ -44,6 +44,9 @@ public final class AuditEntries {
   /** Entry kind: every entry of a batch is signed. */
   static final String COMPLETED = "batch-completed";
 
+  /** Entry kind: an unlock request has opened its devices. */
+  static final String UNLOCKED = "unlock-completed";
+
   private AuditEntries() {}
 
   /**
@@ -61,6 +64,9 @@ public final class AuditEntries {
       } else if (event instanceof RequestEvent.Covered e) {
         String mandate = after.mandate().cover().orElseThrow().mandate().id().hex();
         entries.add(entry(COVERED, after.resolved(), Map.of("mandate", mandate, "slot", e.slot())));
+      } else if (event instanceof RequestEvent.Expired && after.history().answers().completed()) {
+        List<String> devices = after.history().answers().opened().stream().sorted().toList();
+        entries.add(entry(UNLOCKED, after.resolved(), Map.of("devices", devices)));
       } else if (event instanceof RequestEvent.Expired && after.isCompleteBatch()) {
         entries.add(entry(COMPLETED, after.resolved(), Map.of("entries", after.mandate().used())));
       } else {
@@ -110,6 +116,9 @@ public final class AuditEntries {
     } else if (!(event instanceof RequestEvent.ApprovalsGathered
         || event instanceof RequestEvent.AgentDeclined
         || event instanceof RequestEvent.SlotUsed
+        || event instanceof RequestEvent.AnswerGiven
+        || event instanceof RequestEvent.AnswersChecked
+        || event instanceof RequestEvent.Unlocked
         || event instanceof RequestEvent.MandateEnded)) {
       throw new IllegalStateException("no handler for " + event.getClass());
     }

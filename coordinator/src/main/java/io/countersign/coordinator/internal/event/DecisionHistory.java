@@ -12,8 +12,11 @@ import java.util.Optional;
  * @param lastDissent the latest refusal or withdrawal
  */
 public record DecisionHistory(
-    Map<List<String>, Integer> given, Optional<RequestEvent.Dissented> lastDissent) {
-  static final DecisionHistory NONE = new DecisionHistory(Map.of(), Optional.empty());
+    Map<List<String>, Integer> given,
+    Optional<RequestEvent.Dissented> lastDissent,
+    StoredAnswers answers) {
+  static final DecisionHistory NONE =
+      new DecisionHistory(Map.of(), Optional.empty(), StoredAnswers.NONE);
 
   /** Returns how many approvals of an agent were stored for a device. */
   public int given(String agent, String device) {
@@ -22,10 +25,14 @@ public record DecisionHistory(
 
   DecisionHistory withApproval(String agent, String device) {
     return new DecisionHistory(
-        With.entry(given, List.of(agent, device), given(agent, device) + 1), lastDissent);
+        With.entry(given, List.of(agent, device), given(agent, device) + 1), lastDissent, answers);
   }
 
   DecisionHistory with(RequestEvent.Dissented dissent) {
-    return new DecisionHistory(given, Optional.of(dissent));
+    return new DecisionHistory(given, Optional.of(dissent), answers);
+  }
+
+  DecisionHistory with(StoredAnswers later) {
+    return new DecisionHistory(given, lastDissent, later);
   }
 }

@@ -27,6 +27,9 @@ public final class EventSerializer extends JacksonEventSerializer {
           Map.entry("covered/1", RequestEvent.Covered.class),
           Map.entry("slot-used/1", RequestEvent.SlotUsed.class),
           Map.entry("mandate-ended/1", RequestEvent.MandateEnded.class),
+          Map.entry("answer-given/1", RequestEvent.AnswerGiven.class),
+          Map.entry("answers-checked/1", RequestEvent.AnswersChecked.class),
+          Map.entry("unlocked/1", RequestEvent.Unlocked.class),
           Map.entry("failed/1", RequestEvent.Failed.class),
           Map.entry("expired/1", RequestEvent.Expired.class));
 

@@ -158,6 +158,29 @@ public sealed interface RequestEvent {
    */
   record MandateEnded(String statement, long at) implements RequestEvent {}
 
+  /** A card answered a device's unlock offer. Only that device can read it, until it restarts. */
+  record AnswerGiven(
+      String device, String agent, Octets offer, Octets ephemeral, Octets sealed, long at)
+      implements RequestEvent {}
+
+  /**
+   * A device judged the answers that it was sent.
+   *
+   * @param again the agents whose answers are void
+   * @param open true if this unlock request has taken effect there
+   */
+  record AnswersChecked(
+      String device, List<String> counted, List<String> again, boolean open, long at)
+      implements RequestEvent {
+    public AnswersChecked {
+      counted = List.copyOf(counted);
+      again = List.copyOf(again);
+    }
+  }
+
+  /** This unlock request has opened all its devices. {@link Expired} follows. */
+  record Unlocked(long at) implements RequestEvent {}
+
   /** The request will not be signed. */
   record Failed(String reason, long at) implements RequestEvent {
     /** Truncates a reason that an old journal may hold at full length. */
@@ -166,7 +189,9 @@ public sealed interface RequestEvent {
     }
   }
 
-  /** The request's validity ended before it was signed, or a batch has no entry left to sign. */
+  /**
+   * The request's validity ended before it was signed, or a batch or unlock request is completed.
+   */
   record Expired(long at) implements RequestEvent {}
 
   /**

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
@@ -165,6 +166,15 @@ public record RequestState(
           e.until() > 0 ? With.entry(withdrawn, e.agent(), e.until()) : withdrawn,
           history.with(e));
     }
+    if (event instanceof RequestEvent.AnswerGiven e) {
+      return with(history.answers().with(e));
+    }
+    if (event instanceof RequestEvent.AnswersChecked e) {
+      return with(history.answers().with(e));
+    }
+    if (event instanceof RequestEvent.Unlocked) {
+      return with(history.answers().complete());
+    }
     if (event instanceof RequestEvent.Covered e) {
       return with(mandate.with(e, ring));
     }
@@ -219,6 +229,16 @@ public record RequestState(
         Optional.of(event),
         history,
         mandate);
+  }
+
+  /** Returns true for a request that opens locked shares and is never signed. */
+  public boolean isUnlock() {
+    return request.filter(resolved -> UnlockDocument.isRequested(resolved.request())).isPresent();
+  }
+
+  /** Returns true for a batch or an unlock request that has done all that it was for. */
+  public boolean isCompleted() {
+    return isCompleteBatch() || history.answers().completed();
   }
 
   /** Returns true for a batch or grant. */
@@ -284,6 +304,10 @@ public record RequestState(
     }
     return with(
         With.entry(approvals, event.device(), Map.copyOf(ofDevice)), declined, withdrawn, counted);
+  }
+
+  private RequestState with(StoredAnswers answers) {
+    return with(approvals, declined, withdrawn, history.with(answers));
   }
 
   private RequestState with(MandateState other) {

@@ -20,7 +20,8 @@ public record Health(
     Map<String, Device> devices,
     Map<String, Node> nodes,
     Map<String, Server> servers,
-    Map<String, Halted> halted) {
+    Map<String, Halted> halted,
+    LockReports locks) {
   public static final Health NOTHING = new Health(Map.of(), Map.of(), Map.of(), Map.of());
 
   public Health {
@@ -28,6 +29,15 @@ public record Health(
     nodes = Map.copyOf(nodes);
     servers = Map.copyOf(servers);
     halted = Map.copyOf(halted);
+  }
+
+  /** Creates a snapshot in which no share is locked. */
+  public Health(
+      Map<String, Device> devices,
+      Map<String, Node> nodes,
+      Map<String, Server> servers,
+      Map<String, Halted> halted) {
+    this(devices, nodes, servers, halted, LockReports.NONE);
   }
 
   /**

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A failure detector that derives {@link Health} from each party's latest report. A party that is
@@ -38,6 +39,7 @@ public final class ProbeTracker {
   /** By device: consecutive replies without an open share. */
   private final Map<String, Long> unarmed = new HashMap<>();
 
+  private LockReports locks = LockReports.NONE;
   private Instant ticked;
 
   public ProbeTracker(Ring ring, CoordinatorLimits limits, InstantSource monotonicClock) {
@@ -184,6 +186,16 @@ public final class ProbeTracker {
     servers.put(device, new Health.Server(monotonicClock.instant(), state));
   }
 
+  /** Stores a device's report of its locked shares. */
+  public void locksReported(String device, DeviceProtocol.Locks report) {
+    locks = locks.with(device, report, ring);
+  }
+
+  /** Returns the question about locked shares that accompanies a device's probe, if any. */
+  public Optional<DeviceProtocol.AskLocks> askLocks(String device) {
+    return locks.question(device, ring);
+  }
+
   /** Counts any other message from a reachable party as a sign of life. */
   public void heard(String from) {
     Instant now = monotonicClock.instant();
@@ -220,7 +232,7 @@ public final class ProbeTracker {
                 n.lastAnswer()));
     servers.values().removeIf(s -> !isWithin(limits.reachableFor(), s.lastAnswer(), now));
     halted.values().removeIf(h -> !isWithin(limits.reachableFor(), h.lastAnswer(), now));
-    return new Health(devices, nodes, servers, halted);
+    return new Health(devices, nodes, servers, halted, locks);
   }
 
   private boolean isRevoked(String party) {

@@ -74,6 +74,9 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   /** A party sent some other message, so it is alive even if its probe replies are late. */
   public record Heard(String from) implements Message {}
 
+  /** A device reported its locked shares. */
+  public record LocksReported(String device, DeviceProtocol.Locks locks) implements Message {}
+
   /** A node reported its log head. */
   public record HeadReported(String from, HeadStatement head) implements Message {}
 
@@ -167,6 +170,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
         .onMessage(Serve.class, m -> probe())
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Heard.class, this::onHeard)
+        .onMessage(LocksReported.class, this::onLocksReported)
         .onMessage(HeadReported.class, this::onHeadReported)
         .onMessage(ServerReported.class, this::onServerReported)
         .onMessage(ServerHalted.class, this::onServerHalted)
@@ -188,6 +192,9 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   private Behavior<Message> probe() {
     probe++;
     for (Ring.Party device : ring.inForce(Role.DEVICE)) {
+      answers
+          .askLocks(device.name())
+          .ifPresent(ask -> channel.tell(new SecureChannel.Send(device.name(), ask)));
       channel.tell(new SecureChannel.Send(device.name(), new DeviceProtocol.Probe(probe)));
     }
     for (Ring.Party node : ring.inForce(Role.AGENTS)) {
@@ -239,6 +246,14 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     Answered held = returning.remove(message.from());
     if (held != null) {
       take(held);
+    }
+    return this;
+  }
+
+  private Behavior<Message> onLocksReported(LocksReported message) {
+    if (isDevice(message.device())) {
+      answers.locksReported(message.device(), message.locks());
+      publish(false);
     }
     return this;
   }
@@ -317,6 +332,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
               if (d.reachable()) {
                 all.add(name);
                 d.state().keys().forEach(key -> all.add(name + " " + key));
+                all.addAll(health.locks().summary(name));
               }
             });
     health

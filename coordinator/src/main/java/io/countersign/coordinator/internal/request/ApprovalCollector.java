@@ -53,7 +53,10 @@ public final class ApprovalCollector {
     }
     List<Ring.Agent> due = due(step);
     // A batch or grant asks for every device, so that its uses survive the loss of one.
-    if (!due.isEmpty() && !isSlow(step) && !step.stored().isMandate()) {
+    if (!due.isEmpty()
+        && !isSlow(step)
+        && !step.stored().isMandate()
+        && !step.stored().isUnlock()) {
       Optional<Set<String>> few =
           QuorumView.of(step)
               .planner()
@@ -137,7 +140,7 @@ public final class ApprovalCollector {
     QuorumView quorumView = QuorumView.of(step);
     List<Ring.Agent> missed = new ArrayList<>();
     for (KeyRecord.Device device : step.resolved().key().record().devices()) {
-      if (!quorumView.isExcluded(device.index()) && !quorumView.isQuorate(device.name())) {
+      if (!quorumView.isExcluded(device.index()) && !quorumView.isComplete(device.name())) {
         missed.addAll(quorumView.automatedAgents(device.name()));
       }
     }

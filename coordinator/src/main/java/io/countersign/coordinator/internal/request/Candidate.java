@@ -18,6 +18,7 @@ import java.util.Set;
  * @param open agents who could approve now
  * @param away agents who might approve later
  * @param approved agents whose approvals count
+ * @param locked it is not up because only an unlock request opens its share
  */
 record Candidate(
     int index,
@@ -32,7 +33,8 @@ record Candidate(
     int need,
     List<String> open,
     List<String> away,
-    Set<String> approved) {
+    Set<String> approved,
+    boolean locked) {
   private static final int STRIKES_UNTIL_UNVIABLE = 3;
 
   Candidate {
@@ -54,7 +56,9 @@ record Candidate(
       int need,
       List<String> open,
       List<String> away) {
-    this(index, name, up, late, resting, excluded, load, strikes, have, need, open, away, Set.of());
+    this(
+        index, name, up, late, resting, excluded, load, strikes, have, need, open, away, Set.of(),
+        false);
   }
 
   boolean quorate() {

@@ -8,10 +8,12 @@ import io.countersign.coordinator.internal.support.With;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.unlock.AddressedAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -76,7 +79,8 @@ public final class Decisions {
    * @param id the request's id
    * @param agent the caller, authenticated by their card
    * @param type {@code typ} of the evidence
-   * @param evidence a dissent, or one approval per device, separated by spaces
+   * @param evidence a dissent, or up to one approval and one unlock answer per device, separated by
+   *     spaces
    */
   public Outcome of(Octets id, String agent, String type, String evidence) {
     if (stored.isEmpty() || !stored.resolved().concerns(agent, ring)) {
@@ -99,7 +103,8 @@ public final class Decisions {
     List<RequestEvent> events = new ArrayList<>();
     Set<String> devices = new HashSet<>();
     List<Ring.Agent> registrations = ring.registrations(agent);
-    for (String text : evidence.split(" ", registrations.size())) {
+    List<String> words = List.of(evidence.split(" ", 2 * registrations.size()));
+    for (String text : words.stream().filter(word -> !AddressedAnswer.isAnswer(word)).toList()) {
       Ring.Agent at =
           ring.agent(agent, SignedApproval.again(text).approval().device())
               .orElse(registrations.get(0));
@@ -107,7 +112,31 @@ public final class Decisions {
       check(devices.add(device.name()), "approval:twice", "two approvals are for " + device.name());
       approved(agent, device, text).ifPresent(events::add);
     }
+    Map<String, AddressedAnswer> answers = new TreeMap<>();
+    words.stream()
+        .filter(AddressedAnswer::isAnswer)
+        .map(AddressedAnswer::parse)
+        .forEach(answer -> answers.put(answer.device(), answer));
+    for (AddressedAnswer answer : answers.values()) {
+      answered(agent, answer, devices.contains(answer.device())).ifPresent(events::add);
+    }
     return events;
+  }
+
+  /** Returns the event for an unlock answer, unless the device needs none from this agent. */
+  private Optional<RequestEvent> answered(String agent, AddressedAnswer given, boolean approves) {
+    String device = given.device();
+    requireOwn("unlock:answer", Name.printable(given.answer().agent()), agent);
+    if (!quorumView.offersFor(agent).containsKey(device)) {
+      return Optional.empty();
+    }
+    check(
+        approves || quorumView.approvals(device).containsKey(agent),
+        "unlock:answer",
+        agent + " has not approved at " + device);
+    Optional<RequestEvent> event = Answers.given(device, given.answer(), wall.getEpochSecond());
+    check(event.isPresent(), "unlock:answer", "it is too long");
+    return event;
   }
 
   private Optional<RequestEvent> approved(String agent, Ring.Party device, String evidence) {

@@ -198,8 +198,9 @@ final class Planner {
   RequestView.Devices devices() {
     int usable = count(Candidate::usable);
     List<String> reasons = new ArrayList<>();
-    List<String> down = names(c -> !c.up() && !c.excluded());
+    List<String> down = names(c -> !c.up() && !c.locked() && !c.excluded());
     addReason(reasons, "down: ", down);
+    addReason(reasons, "locked: ", names(c -> c.locked() && !c.excluded()));
     addReason(reasons, "not answering: ", names(c -> c.up() && c.resting() && !c.excluded()));
     addReason(reasons, "left out: ", names(Candidate::excluded));
     String text =

@@ -11,8 +11,10 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -38,6 +40,8 @@ public final class QuorumView {
   private final StepContext context;
   private final Map<String, Map<String, SignedApproval>> approvals;
   private final Map<String, Quorum> quorums;
+  private final Map<String, ShareAccess> accesses = new HashMap<>();
+  private @Nullable List<String> devices;
   private @Nullable Planner planner;
 
   public QuorumView(Ring ring, RequestState stored, TransientState progress, StepContext context) {
@@ -81,13 +85,112 @@ public final class QuorumView {
   Planner planner() {
     Planner known = planner;
     if (known == null) {
-      List<KeyRecord.Device> devices = stored.resolved().key().record().devices();
+      List<Candidate> candidates =
+          stored.resolved().key().record().devices().stream()
+              .filter(device -> devices().contains(device.name()))
+              .map(this::candidate)
+              .toList();
       known =
           new Planner(
-              devices.stream().map(this::candidate).toList(), stored.resolved().threshold());
+              candidates, stored.isUnlock() ? candidates.size() : stored.resolved().threshold());
       planner = known;
     }
     return known;
+  }
+
+  /** Returns the key's devices; for an unlock request, the unrevoked ones that it is for. */
+  List<String> devices() {
+    List<String> known = devices;
+    if (known == null) {
+      known =
+          stored.resolved().key().record().devices().stream().map(KeyRecord.Device::name).toList();
+      if (stored.isUnlock()) {
+        Collection<String> named =
+            stored.isOpen()
+                ? UnlockDocument.read(
+                        stored.resolved().request(), stored.resolved().content().orElse(null))
+                    .devices()
+                : stored.history().answers().opened();
+        known = known.stream().filter(name -> named.contains(name) && !ring.revokes(name)).toList();
+      }
+      devices = known;
+    }
+    return known;
+  }
+
+  /** Returns this request's access to a device's share. */
+  ShareAccess access(String device) {
+    String key = stored.resolved().key().name();
+    boolean locked =
+        ring.policy().custody().isLocked(key)
+            || context.health().locks().of(device, key).isPresent();
+    if (!locked || !stored.isOpen() || !devices().contains(device)) {
+      return ShareAccess.OPEN;
+    }
+    return accesses.computeIfAbsent(
+        device,
+        name ->
+            ShareAccess.of(
+                name,
+                decided(),
+                quorum(name),
+                approvals(name).keySet(),
+                context.health(),
+                progress.answers()));
+  }
+
+  /** Returns true if a device needs no further approval or unlock answer. */
+  boolean isComplete(String device) {
+    return !devices().contains(device)
+        || (stored.isUnlock() && access(device).way() == ShareAccess.Way.OPEN)
+        || (isQuorate(device) && access(device).missing() == 0);
+  }
+
+  /**
+   * Returns the offers that an agent's card has yet to answer, by device. An offer is empty if its
+   * device is down.
+   */
+  public Map<String, String> offersFor(String agent) {
+    Map<String, String> offers = new TreeMap<>();
+    for (String device : devicesOf(agent)) {
+      ShareAccess access = access(device);
+      if (access.way() == ShareAccess.Way.ANSWERS
+          && stored.history().answers().takes(device, agent)) {
+        offers.put(device, access.offer());
+      }
+    }
+    return offers;
+  }
+
+  /** Returns sentences on who must approve again and on shares that stay locked. */
+  List<String> unlockHints() {
+    Map<String, List<String>> again = new TreeMap<>();
+    List<String> hints = new ArrayList<>();
+    for (String device : devices()) {
+      access(device).wanted().stream()
+          .filter(agent -> ring.agent(agent).filter(this::decidesManually).isPresent())
+          .forEach(agent -> again.computeIfAbsent(agent, same -> new ArrayList<>()).add(device));
+      progress
+          .answers()
+          .reply(device)
+          .filter(
+              reply -> reply.again().isEmpty() && !reply.problem().isEmpty() && isQuorate(device))
+          .ifPresent(reply -> hints.add(device + ": " + reply.problem()));
+    }
+    again.forEach(
+        (agent, at) ->
+            hints.add(
+                "%s must approve again, to unlock %s (restarted, or down at the time)"
+                    .formatted(agent, String.join(", ", at))));
+    if (devices().stream().anyMatch(this::awaitsUnlockRequest)) {
+      hints.add("run 'countersign unlock " + stored.resolved().key().name() + "'");
+    }
+    return hints;
+  }
+
+  private boolean awaitsUnlockRequest(String device) {
+    return access(device).way() == ShareAccess.Way.LOCKED
+        && context.health().device(device).filter(Health.Device::reachable).isPresent();
   }
 
   /** Returns the ring's rule for a device's approvals. */
@@ -256,7 +359,7 @@ public final class QuorumView {
     return asked;
   }
 
-  private boolean decidesManually(Ring.Agent agent) {
+  boolean decidesManually(Ring.Agent agent) {
     return isPerson(agent.name()) || context.health().decidesManually(agent.name(), agent.node());
   }
 
@@ -276,7 +379,8 @@ public final class QuorumView {
     Set<String> people = new TreeSet<>();
     if (stored.isOpen() && !stored.isUse() && !planner().approvalsComplete()) {
       for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
-        if (!isExcluded(device.index()) && !isQuorate(device.name())) {
+        if (!isExcluded(device.index()) && !isComplete(device.name())) {
+          access(device.name()).wanted().stream().filter(this::isPerson).forEach(people::add);
           askable(device.name()).stream()
               .filter(this::needsPerson)
               .forEach(agent -> people.add(agent.name()));
@@ -363,27 +467,39 @@ public final class QuorumView {
     TransientState.Strike strike = progress.strikes().get(name);
     List<String> open = new ArrayList<>();
     List<String> away = new ArrayList<>();
-    for (Ring.Agent agent : askable(name)) {
+    ShareAccess access = access(name);
+    List<Ring.Agent> agents = askable(name);
+    access.owing().forEach(agent -> ring.agent(agent, name).ifPresent(agents::add));
+    int need = Math.max(need(name), access.need());
+    int missing =
+        isComplete(name) ? 0 : Math.max(need(name) - approvals(name).size(), access.missing());
+    for (Ring.Agent agent : agents) {
       TransientState.Ask ask = progress.asks().get(agent.name());
       boolean declined = ask != null && ask.declined().isPresent();
       boolean there = isPerson(agent.name()) || health.canAsk(agent.name(), agent.node());
-      (there && !declined ? open : away).add(agent.name());
+      boolean helps =
+          !isQuorate(name) || access.missing() == 0 || access.keepers().contains(agent.name());
+      (there && !declined && helps ? open : away).add(agent.name());
     }
     return new Candidate(
         device.index(),
         name,
-        health.couldUse(name, stored.resolved().shareName()),
+        health.couldUse(name, stored.resolved().shareName())
+            && access.way() != ShareAccess.Way.LOCKED,
         state.map(Health.Device::late).orElse(true)
             || context.latencies().isAvoided(name, context.monotonicNow()),
-        isResting(name),
+        isResting(name)
+            || (access.awaitsVerdict()
+                && Answers.isOverdue(progress.answers(), name, context.monotonicNow())),
         isExcluded(device.index()),
         state.map(Health.Device::load).orElse(0),
         strike == null ? 0 : strike.count(),
-        approvals(name).size(),
-        need(name),
+        need - missing,
+        need,
         open,
         away,
-        Set.copyOf(approvals(name).keySet()));
+        Set.copyOf(approvals(name).keySet()),
+        awaitsUnlockRequest(name));
   }
 
   /** Returns the earliest time at which a device's backoff ends. */

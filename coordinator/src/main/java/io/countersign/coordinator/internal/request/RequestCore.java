@@ -5,6 +5,8 @@ import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.LatencyEstimator;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.wire.AgentProtocol;
+import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -94,6 +96,9 @@ import java.util.Optional;
  *  56    mandate     its requester ends it              refused       MandateEnded, Failed; Veto to all devices
  *  57    (nothing)   submitted under a mandate          as 5          Accepted, Covered; nobody is asked
  *  58    use         its mandate changed                as 5 or 52    Failed if the mandate has ended
+ *  59    any open    a card answered an unlock offer    same          AnswerGiven; Unlock to the device
+ *  60    any open    the device judged the answers      as 5 or 52    AnswersChecked; machines are asked again
+ *  61    unlock      all its devices are open           completed     Unlocked, Expired
  * </pre>
  *
  * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line
@@ -173,6 +178,9 @@ public final class RequestCore {
     if (step.isOpen()) {
       settle(step, input);
     }
+    if (stored.isOpen() && !step.isOpen()) {
+      Answers.relock(step);
+    }
     TransientState left = step.isOpen() ? step.progress() : TransientState.NONE;
     return new Step(
         step.stored(),
@@ -188,7 +196,13 @@ public final class RequestCore {
   }
 
   private static void take(TransitionBuilder step, RequestInput input) {
-    if (input instanceof RequestInput.FromDevice m) {
+    if (input instanceof RequestInput.FromDevice m
+        && m.message() instanceof DeviceProtocol.Unlocking reply) {
+      Answers.onChecked(step, m.device(), reply);
+    } else if (input instanceof RequestInput.FromAgents m
+        && m.message() instanceof AgentProtocol.Answered reply) {
+      Answers.onAnswered(step, m.node(), reply);
+    } else if (input instanceof RequestInput.FromDevice m) {
       Phase before = step.progress().phase();
       DeviceReplyHandler.on(step, m.device(), m.message());
       Hedging.answered(step, before, m.device());
@@ -227,6 +241,13 @@ public final class RequestCore {
       step.emit(new RequestEvent.Failed(over.get(), step.seconds()));
       return;
     }
+    if (!step.stored().isUse()) {
+      Answers.relay(step);
+    }
+    if (step.stored().isUnlock()) {
+      Answers.settleUnlock(step);
+      return;
+    }
     if (step.stored().isMandate()) {
       Mandates.settle(step);
       return;
@@ -240,7 +261,7 @@ public final class RequestCore {
     }
     Attempts.watch(step);
     Hedging.watch(step);
-    if (step.isIdle()) {
+    if (step.isIdle() && !Answers.awaitsVerdict(step)) {
       Attempts.plan(step);
     }
     if (step.isOpen()) {
@@ -276,6 +297,7 @@ public final class RequestCore {
     }
     progress.phase().waiting().values().forEach(pending -> times.add(pending.next()));
     Hedging.next(step).ifPresent(times::add);
+    times.addAll(Answers.next(step));
     return Collections.min(times);
   }
 }

@@ -58,7 +58,13 @@ public final class RequestViews {
   private static String missing(QuorumView quorumView) {
     String missing = quorumView.planner().missing();
     List<String> people = quorumView.waitsFor();
-    return people.isEmpty() ? missing : missing + "; waits for " + String.join(", ", people);
+    List<String> parts = new ArrayList<>(List.of(missing));
+    if (!people.isEmpty()) {
+      parts.add("waits for " + String.join(", ", people));
+    }
+    parts.addAll(quorumView.unlockHints());
+    parts.remove("");
+    return String.join("; ", parts);
   }
 
   private static String state(
@@ -68,13 +74,16 @@ public final class RequestViews {
       if (ending instanceof RequestEvent.Signed) {
         return RequestView.SIGNED;
       }
-      if (stored.isCompleteBatch()) {
+      if (stored.isCompleted()) {
         return RequestView.COMPLETED;
       }
       return ending instanceof RequestEvent.Expired ? RequestView.EXPIRED : RequestView.REFUSED;
     }
     if (stored.isMandate()) {
       return planner.approvalsComplete() ? RequestView.APPROVED : RequestView.COLLECTING;
+    }
+    if (stored.isUnlock()) {
+      return planner.approvalsComplete() ? RequestView.WAITING : RequestView.COLLECTING;
     }
     PerfectHashFamily family = resolved.record().phf();
     if (!(progress.phase() instanceof Phase.Idle)
@@ -90,13 +99,17 @@ public final class RequestViews {
     for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
       names.addAll(quorumView.approvals(device.name()).keySet());
     }
-    // A person whose approval is missing at one of their devices must approve again.
+    // A person whose approval or unlock answer is missing at one of their devices must approve
+    // again.
     names.removeIf(
         name ->
             stored.isOpen()
                 && quorumView.isPerson(name)
                 && quorumView.devicesOf(name).stream()
-                    .anyMatch(device -> !quorumView.approvals(device).containsKey(name)));
+                    .anyMatch(
+                        device ->
+                            !quorumView.approvals(device).containsKey(name)
+                                || quorumView.access(device).wanted().contains(name)));
     return List.copyOf(names);
   }
 
@@ -139,7 +152,7 @@ public final class RequestViews {
     if (stored.isMandate()) {
       return stored.isCompleteBatch() ? "" : Mandates.whyEnded(stored);
     }
-    return ending instanceof RequestEvent.Expired
+    return ending instanceof RequestEvent.Expired && !stored.isCompleted()
         ? "its validity ended before it was signed; submit a new request"
         : "";
   }

@@ -38,7 +38,8 @@ public record TransientState(
     int skip,
     Set<String> copies,
     Instant copiesUntil,
-    Optional<RequestState> mandate) {
+    Optional<RequestState> mandate,
+    AnswerProgress answers) {
 
   public static final TransientState NONE =
       new TransientState(
@@ -53,7 +54,8 @@ public record TransientState(
           0,
           Set.of(),
           Instant.EPOCH,
-          Optional.empty());
+          Optional.empty(),
+          AnswerProgress.NONE);
 
   public TransientState {
     approvals = Map.copyOf(approvals);
@@ -148,6 +150,10 @@ public record TransientState(
     return with(draft -> draft.mandate = Optional.of(value));
   }
 
+  TransientState withAnswers(AnswerProgress value) {
+    return with(draft -> draft.answers = value);
+  }
+
   private TransientState with(Consumer<Draft> change) {
     Draft draft = new Draft(this);
     change.accept(draft);
@@ -168,6 +174,7 @@ public record TransientState(
     private Set<String> copies;
     private Instant copiesUntil;
     private Optional<RequestState> mandate;
+    private AnswerProgress answers;
 
     private Draft(TransientState from) {
       approvals = from.approvals;
@@ -182,6 +189,7 @@ public record TransientState(
       copies = from.copies;
       copiesUntil = from.copiesUntil;
       mandate = from.mandate;
+      answers = from.answers;
     }
 
     private TransientState done() {
@@ -197,7 +205,8 @@ public record TransientState(
           skip,
           copies,
           copiesUntil,
-          mandate);
+          mandate,
+          answers);
     }
   }
 }

@@ -58,11 +58,14 @@ public final class Counters {
       } else if (event instanceof RequestEvent.Failed) {
         add(ended, RequestView.REFUSED);
       } else if (event instanceof RequestEvent.Expired) {
-        add(ended, after.isCompleteBatch() ? RequestView.COMPLETED : RequestView.EXPIRED);
+        add(ended, after.isCompleted() ? RequestView.COMPLETED : RequestView.EXPIRED);
       } else if (!(event instanceof RequestEvent.ApprovalsGathered
           || event instanceof RequestEvent.AgentDeclined
           || event instanceof RequestEvent.Covered
           || event instanceof RequestEvent.SlotUsed
+          || event instanceof RequestEvent.AnswerGiven
+          || event instanceof RequestEvent.AnswersChecked
+          || event instanceof RequestEvent.Unlocked
           || event instanceof RequestEvent.MandateEnded
           || event instanceof RequestEvent.Dissented)) {
         throw new IllegalStateException("no handler for " + event.getClass());

@@ -58,6 +58,12 @@ class EventSerializerTest {
         "covered/1", new RequestEvent.Covered("p.q.r", Octets.ofHex("00ff"), 2, 1795254007));
     SAMPLES.put("slot-used/1", new RequestEvent.SlotUsed(2, "2", 1795254007));
     SAMPLES.put("mandate-ended/1", new RequestEvent.MandateEnded("s.t.u", 1795254007));
+    SAMPLES.put(
+        "answer-given/1", new RequestEvent.AnswerGiven("amber", "ada", A, B, A, 1795254007));
+    SAMPLES.put(
+        "answers-checked/1",
+        new RequestEvent.AnswersChecked("amber", List.of("ada"), List.of("bo"), false, 1795254007));
+    SAMPLES.put("unlocked/1", new RequestEvent.Unlocked(1795254007));
     SAMPLES.put("failed/1", new RequestEvent.Failed("too few", 1795254006));
     SAMPLES.put("expired/1", new RequestEvent.Expired(1795254007));
   }

@@ -7,6 +7,7 @@ import io.countersign.coordinator.internal.event.EvidenceWriter;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Approval;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -15,10 +16,14 @@ import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.LocalChange;
+import io.countersign.protocol.internal.unlock.AddressedAnswer;
+import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.LockState;
 import io.countersign.protocol.wire.Refusal;
 import java.time.Duration;
 import java.util.List;
@@ -233,6 +238,132 @@ class PeopleTest {
     assertThat(EvidenceWriter.of(bench.stored, ring, line -> "").file().signers())
         .hasSize(2)
         .allMatch(one -> one.approvals().size() == 2);
+  }
+
+  @Test
+  void onlyDevicesThatCountEnoughAnswersSign() {
+    startLocked(Custody.Storage.REQUEST);
+    approveAndAnswer("ada");
+    bench.restart();
+    assertThat(bench.questions().get("device-1")).isInstanceOf(DeviceProtocol.Unlock.class);
+    approveAndAnswer("bo");
+    assertThat(bench.attempts()).isZero();
+
+    verdict("device-1", List.of("ada"), List.of("bo"));
+    verdict("device-2", List.of("ada", "bo"), List.of());
+    verdict("device-3", List.of("ada", "bo"), List.of());
+    assertThat(bench.stored.signerNames()).containsExactly("device-2", "device-3");
+    bench.answerAll();
+    bench.answerAll();
+    bench.compute();
+
+    assertThat(bench.view().state()).isEqualTo("signed");
+    assertThat(bench.questions().asMap().values())
+        .hasSize(3)
+        .allMatch(DeviceProtocol.Relock.class::isInstance);
+  }
+
+  @Test
+  void aRestartOfDevicesNamesWhoMustApproveAgain() {
+    startLocked(Custody.Storage.REQUEST);
+    approveAndAnswer("ada");
+    ALL.forEach(device -> verdict(device, List.of("ada"), List.of()));
+    assertThat(bench.view().people().approved()).containsExactly("ada");
+
+    report(LockState.LOCKED, "02");
+    assertThat(bench.questions().names()).containsExactlyInAnyOrderElementsOf(ALL);
+    ALL.forEach(device -> verdict(device, List.of(), List.of("ada")));
+    bench.restart();
+
+    assertThat(bench.view().missing())
+        .contains("ada must approve again, to unlock device-1, device-2, device-3");
+    assertThat(bench.view().people().approved()).isEmpty();
+    assertThat(wanted()).containsExactly("ada", "bo", "cy");
+    take("ada", Approval.TYPE, answers("ada"));
+    assertThat(bench.view().people().text()).isEqualTo("people 1 of 2 (needs: bo or cy)");
+  }
+
+  @Test
+  void aSilentDeviceDoesNotHoldUpTheOthers() {
+    startLocked(Custody.Storage.REQUEST);
+    approveAndAnswer("ada");
+    approveAndAnswer("bo");
+    verdict("device-2", List.of("ada", "bo"), List.of());
+    verdict("device-3", List.of("ada", "bo"), List.of());
+
+    bench.tick(Duration.between(bench.now, bench.last.wake().orElseThrow()));
+
+    assertThat(bench.stored.signerNames()).containsExactly("device-2", "device-3");
+  }
+
+  @Test
+  void anAnswerNeedsItsOwnApproversApproval() {
+    startLocked(Custody.Storage.REQUEST);
+    bench.down("device-3");
+    bench.tick(Duration.ZERO);
+
+    assertThat(bench.last.quorumView().offersFor("ada"))
+        .isEqualTo(Map.of("device-1", "offer", "device-2", "offer", "device-3", ""));
+    assertThat(refusal("ada", answers("ada"))).isEqualTo("unlock:answer");
+    assertThat(refusal("ada", approvals("ada", 600) + " " + answers("bo")))
+        .isEqualTo("unlock:answer");
+    assertThat(refusal("ada", "unlock:*")).isEqualTo("unlock:answer");
+  }
+
+  @Test
+  void aKeyWithUnlockArmingWaitsUntilItIsArmed() {
+    startLocked(Custody.Storage.ARMING);
+    assertThat(bench.last.quorumView().offersFor("ada")).isEmpty();
+    approve("ada");
+    approve("bo");
+    assertThat(bench.view().missing())
+        .contains("locked: device-1, device-2, device-3", "run 'countersign unlock main'");
+
+    report(LockState.ARMED, "01");
+    play();
+
+    assertThat(bench.view().state()).isEqualTo("signed");
+  }
+
+  private void startLocked(String mode) {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    people.take(
+        ring, RingChange.of(ring).custody(custody -> custody.withUnlock(TestRing.MAIN, mode)));
+    report(LockState.LOCKED, "01");
+    bench.submit("parallel");
+  }
+
+  private void report(String state, String offerId) {
+    var lock =
+        new LockState(
+            TestRing.MAIN,
+            state,
+            2,
+            List.of("ada", "bo", "cy"),
+            Octets.ofHex(offerId),
+            "offer",
+            "");
+    ALL.forEach(
+        device ->
+            bench.locks = bench.locks.with(device, new DeviceProtocol.Locks(List.of(lock)), ring));
+    bench.tick(Duration.ZERO);
+  }
+
+  private void approveAndAnswer(String name) {
+    take(name, Approval.TYPE, approvals(name, 600) + " " + answers(name));
+  }
+
+  private static String answers(String name) {
+    var answer = new UnlockAnswer(name, Octets.ofHex("01"), Octets.ofHex("02"), Octets.ofHex("03"));
+    return String.join(
+        " ", ALL.stream().map(device -> new AddressedAnswer(device, answer).word()).toList());
+  }
+
+  private void verdict(String device, List<String> counted, List<String> again) {
+    bench.answer(
+        device,
+        new DeviceProtocol.Unlocking(
+            bench.stored.resolved().id(), 2, counted, again, "", false, ""));
   }
 
   private void start(boolean veto, boolean chained) {

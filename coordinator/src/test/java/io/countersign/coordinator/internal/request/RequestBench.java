@@ -13,6 +13,7 @@ import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.LatencyEstimator;
+import io.countersign.coordinator.internal.health.LockReports;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -55,6 +56,7 @@ public final class RequestBench {
   /** Offset of the wall clock ahead of the monotonic clock. */
   Duration clockAhead = Duration.ZERO;
 
+  LockReports locks = LockReports.NONE;
   boolean slot = true;
   boolean mayAsk = true;
 
@@ -120,7 +122,7 @@ public final class RequestBench {
                 now.plus(clockAhead),
                 now.plus(clockAhead),
                 now,
-                new Health(deviceHealth.asMap(), nodeHealth.asMap(), Map.of(), Map.of()),
+                new Health(deviceHealth.asMap(), nodeHealth.asMap(), Map.of(), Map.of(), locks),
                 slot,
                 mayAsk,
                 latencies));
@@ -380,7 +382,7 @@ public final class RequestBench {
                     now.plus(clockAhead),
                     now.plus(clockAhead),
                     now,
-                    new Health(deviceHealth.asMap(), nodeHealth.asMap(), Map.of(), Map.of()),
+                    new Health(deviceHealth.asMap(), nodeHealth.asMap(), Map.of(), Map.of(), locks),
                     slot,
                     mayAsk,
                     latencies)));

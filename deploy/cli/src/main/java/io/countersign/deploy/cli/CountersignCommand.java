@@ -41,6 +41,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.cli.internal.timestamp.TimestampCommands;
 import io.countersign.deploy.cli.internal.token.TokenCommands;
+import io.countersign.deploy.cli.internal.unlock.UnlockCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,6 +93,7 @@ public final class CountersignCommand implements Runnable {
               List.of(
                   InboxCommand.class,
                   ApproveCommand.class,
+                  UnlockCommand.class,
                   CardCommands.class,
                   RefuseCommand.class,
                   WithdrawCommand.class,

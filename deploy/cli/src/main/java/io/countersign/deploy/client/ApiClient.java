@@ -4,6 +4,7 @@ import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
@@ -250,6 +251,13 @@ public final class ApiClient {
   /** Returns the state of the keys' shares and of pending resharings. */
   public CustodyView custody() throws InterruptedException {
     return read(get("/v1/custody", Duration.ZERO), CustodyView.class);
+  }
+
+  /**
+   * Returns the state of the shares that approvers lock. The ring's records must be of version 3.
+   */
+  public LocksView locks() throws InterruptedException {
+    return read(get("/v1/locks", Duration.ZERO), LocksView.class);
   }
 
   private byte[] post(String path, Object body) throws InterruptedException {

@@ -1,10 +1,12 @@
 package io.countersign.protocol.internal.unlock;
 
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
@@ -45,6 +47,13 @@ public record UnlockDocument(int v, String ring, String key, List<String> device
   /** Returns true for a request of purpose {@code unlock}. */
   public static boolean isRequested(SigningRequest request) {
     return request.purpose().equals(PURPOSE);
+  }
+
+  /** Returns true if the answers of a request's approvers may open a locked share of its key. */
+  public static boolean takesAnswers(Ring ring, SigningRequest request) {
+    return isRequested(request)
+        || !(request.purpose().equals(Grant.PURPOSE)
+            || ring.policy().custody().unlock(request.key()).equals(Custody.Storage.ARMING));
   }
 
   /**

@@ -170,7 +170,7 @@ public final class UnlockOffer {
     ByteBuffer plain = ByteBuffer.allocate(length(agent));
     parts.forEach(part -> plain.put(part.y().asBuffer()).put(part.proof().asBuffer()));
     byte[] recipient = payload.recipient().toByteArray();
-    try (AgreementKey fresh = AgreementKey.fresh();
+    try (AgreementKey fresh = card.ephemeral();
         SessionKey key = SessionKey.toRecipient(fresh, card, recipient, fresh.spki(), context)) {
       return new UnlockAnswer(
           agent, id, Octets.of(fresh.spki()), Octets.of(key.seal(1, context, plain.array())));

@@ -10,14 +10,20 @@ import java.util.Map;
  * A request as a coordinator shows it to an approver. Nothing in it is verified.
  *
  * @param chains the approvals so far, by device; empty in a ring whose records precede version 3
+ * @param offers the unlock offers to answer, by device; an empty one stands for a device that is
+ *     down
  */
-public record ChainedView(InboxView shown, Map<String, List<String>> chains) {
-  private record Chains(Map<String, List<String>> chains) {}
+public record ChainedView(
+    InboxView shown, Map<String, List<String>> chains, Map<String, String> offers) {
+  private record Chains(Map<String, List<String>> chains, Map<String, String> offers) {}
 
   public static ChainedView of(byte[] json) {
     boolean present = Json.read("api", json, JsonNode.class).has("chains");
+    Chains more =
+        present
+            ? Json.readIgnoringUnknown("api", json, Chains.class)
+            : new Chains(Map.of(), Map.of());
     return new ChainedView(
-        Json.readIgnoringUnknown("api", json, InboxView.class),
-        present ? Json.readIgnoringUnknown("api", json, Chains.class).chains() : Map.of());
+        Json.readIgnoringUnknown("api", json, InboxView.class), more.chains(), more.offers());
   }
 }

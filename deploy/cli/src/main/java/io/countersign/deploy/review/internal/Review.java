@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,9 @@ public record Review(
   public static Review of(Ring ring, SigningRequest request, Octets content, boolean full) {
     byte[] bytes = content.toByteArray();
     Page page = new Page(full);
+    if (UnlockDocument.isRequested(request)) {
+      return UnlockReview.of(ring, request, content, page);
+    }
     if (request.purpose().equals(Purposes.ADMIN)) {
       return AdminReview.of(ring, request, bytes, page);
     }

@@ -5,7 +5,9 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.unlock.UnlockRequests;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.protocol.evidence.RingRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +16,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -25,6 +29,10 @@ final class Follower {
   /** How long to wait for receipts after the commit. A device that is down sends its own later. */
   private static final Duration RECEIPTS = Duration.ofSeconds(10);
 
+  /** Devices may report a share as locked for a moment after the order has opened it. */
+  private static final int POLLS_UNTIL_UNLOCK = 8;
+
+  private final Map<String, Integer> lockedPolls = new HashMap<>();
   private final RingUpdater updater;
   private final Goal goal;
   private final Map<String, String> said = new HashMap<>();
@@ -95,6 +103,7 @@ final class Follower {
           updater.fetch();
         }
         goal.orders(view).forEach(order -> say(order.key(), order.text()));
+        askToUnlock(view, late);
         if (late || done.test(view)) {
           return view;
         }
@@ -105,6 +114,33 @@ final class Follower {
         say("", "waiting for a coordinator: " + e.getMessage());
       }
       TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+    }
+  }
+
+  /** Files an unlock request for each key whose locked shares have held up an order for a while. */
+  private void askToUnlock(CustodyView view, boolean late)
+      throws IOException, InterruptedException {
+    Set<String> keys = new TreeSet<>();
+    goal.orders(view)
+        .filter(
+            order ->
+                order.blocked()
+                    && order.waitingFor().stream().anyMatch(wait -> wait.reason().equals("locked")))
+        .forEach(
+            order ->
+                keys.add(
+                    order.phase().equals(CustodyView.COMMITTING) ? RingRecord.SWA : order.key()));
+    lockedPolls.keySet().retainAll(keys);
+    for (String key : keys) {
+      if (lockedPolls.merge(key, 1, Integer::sum) == POLLS_UNTIL_UNLOCK || late) {
+        UnlockRequests.file(updater.session(), key)
+            .ifPresent(
+                request ->
+                    say(
+                        "unlock " + key,
+                        "the approvers of key %s must unlock it: request %s"
+                            .formatted(key, request.id())));
+      }
     }
   }
 

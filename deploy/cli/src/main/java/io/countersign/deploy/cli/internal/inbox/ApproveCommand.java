@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Approve a request with your card.",
       "The document is fetched, hashed and shown on this machine. Your card then signs one"
-          + " approval for each device that you serve.",
+          + " approval for each device that you serve, and helps to unlock its share if the key is locked.",
       "Example: countersign approve REQUEST --card ada.card" + " --connection local.connection",
       "Exit codes: 0 approved; 1 local error; 2 coordinator unreachable or no such"
           + " request; 3 the request cannot be approved, or your card is not accepted; 6 the"
@@ -44,6 +45,7 @@ public final class ApproveCommand implements Callable<Integer> {
   private static final Duration SHORTEST = Duration.ofMinutes(1);
   private static final String CHAIN = "approval:chain";
   private static final int MOST_TRIES = 5;
+  private static final int LONGEST_NOTE = 600;
 
   @Mixin private ApproverOptions options = new ApproverOptions();
 
@@ -100,7 +102,8 @@ public final class ApproveCommand implements Callable<Integer> {
     String id = sheet.summary().id();
     for (int tries = 1; ; tries++) {
       Approver.VerifiedRequest asked = sheet.asked();
-      List<String> approvals = sign(person, asked, enclosed);
+      List<String> approvals = new ArrayList<>(sign(person, asked, enclosed));
+      approvals.addAll(answers(person, asked, enclosed));
       if (approvals.isEmpty()) {
         Console.say("your approval counts already; to change it, withdraw it first");
         return sheet;
@@ -183,6 +186,29 @@ public final class ApproveCommand implements Callable<Integer> {
           .stream()
           .map(approval -> approval.jws().text())
           .toList();
+    } catch (EvidenceException e) {
+      throw unsigned(e);
+    }
+  }
+
+  /** Answers the devices' unlock offers, which may have changed while the person was reading. */
+  private static List<String> answers(
+      Approver person, Approver.VerifiedRequest asked, @Nullable Octets enclosed)
+      throws InterruptedException {
+    if (asked.offers().isEmpty()) {
+      return List.of();
+    }
+    Octets id = asked.signed().id();
+    Map<String, String> offers = person.asked(id.hex()).offers();
+    try {
+      return person
+          .hand()
+          .answers(
+              id,
+              asked.shown().request(),
+              enclosed,
+              offers,
+              note -> Console.say(SafeText.line(note, LONGEST_NOTE)));
     } catch (EvidenceException e) {
       throw unsigned(e);
     }

@@ -38,11 +38,16 @@ final class Approver implements AutoCloseable {
    *
    * @param signed the verified request, which holds everything that a decision is based on
    * @param chains the approvals so far, by device, unverified
+   * @param offers as {@link ChainedView#offers}
    */
-  record VerifiedRequest(SignedRequest signed, InboxView shown, Map<String, List<String>> chains) {
+  record VerifiedRequest(
+      SignedRequest signed,
+      InboxView shown,
+      Map<String, List<String>> chains,
+      Map<String, String> offers) {
     /** Returns the same request with a later report of its state. */
     VerifiedRequest now(InboxView later) {
-      return new VerifiedRequest(signed, later, chains);
+      return new VerifiedRequest(signed, later, chains, offers);
     }
 
     boolean enclosesDocument() {
@@ -142,7 +147,8 @@ final class Approver implements AutoCloseable {
     ChainedView answer = inbox.showWithChains(id);
     InboxView shown = answer.shown();
     VerifiedRequest asked =
-        new VerifiedRequest(hand.read(Octets.ofHex(id), shown.request()), shown, answer.chains());
+        new VerifiedRequest(
+            hand.read(Octets.ofHex(id), shown.request()), shown, answer.chains(), answer.offers());
     asked.requireDescribedBy(shown.view());
     return asked;
   }

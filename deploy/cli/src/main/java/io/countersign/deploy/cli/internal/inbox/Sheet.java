@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,14 @@ record Sheet(
     if (!follows.isEmpty()) {
       lines.add("signs for " + String.join(", ", follows.keySet()));
     }
+    if (!unlocks().isEmpty()) {
+      lines.add(
+          "unlocks   approving also unlocks the share of key %s at %s%s"
+              .formatted(
+                  request().key(),
+                  String.join(", ", unlocks()),
+                  UnlockDocument.isRequested(request()) ? "" : ", for this request"));
+    }
     lines.addAll(chainLines());
     lines.add("The rest is the coordinator's claim:");
     lines.addAll(standing().lines());
@@ -81,11 +90,20 @@ record Sheet(
     review.ifPresent(content -> json.putPOJO("content", content));
     return json.putPOJO("warnings", warnings())
         .putPOJO("follows", follows)
+        .putPOJO("unlocks", unlocks())
         .putPOJO("claimed", standing());
   }
 
   static ObjectNode json(RequestSummary summary) {
     return Json.read("sheet", Json.write(summary), ObjectNode.class);
+  }
+
+  /** Returns the person's devices whose shares their card would help to open. */
+  private List<String> unlocks() {
+    return ring.registrations(agent).stream()
+        .map(Ring.Agent::device)
+        .filter(asked.offers()::containsKey)
+        .toList();
   }
 
   private SigningRequest request() {

@@ -1,18 +1,23 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
+import io.countersign.deploy.cli.internal.backup.Copies;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.RecordSync;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.unlock.LockText;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -37,10 +42,22 @@ public final class StatusCommand implements Callable<Integer> {
       if (session.ring().sequence() < status.record()) {
         fetchRecords(session);
       }
+      LocksView locks =
+          PolicyDetails.exist(session.ring()) ? session.api().locks() : new LocksView(List.of());
       if (options.json()) {
-        Console.json(PolicyDetails.json(status, session.ring()));
+        Object json = PolicyDetails.json(status, session.ring());
+        Console.json(
+            json instanceof ObjectNode tree
+                ? tree.putPOJO("locks", locks.shares())
+                    .putPOJO("copies", Copies.views(session.ring()))
+                : json);
       } else {
         StatusText.lines(status, session.ring()).forEach(Console::print);
+        if (!locks.shares().isEmpty()) {
+          Console.print("locks");
+          LockText.lines(locks, session.ring()).forEach(line -> Console.print("  " + line));
+        }
+        Copies.statusLines(session.ring()).forEach(Console::print);
         if (session.config().coordinators().size() > 1) {
           Console.print("coordinators");
           session

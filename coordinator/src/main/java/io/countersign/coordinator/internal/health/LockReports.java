@@ -1,0 +1,125 @@
+package io.countersign.coordinator.internal.health;
+
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.unlock.UnlockOffer;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.LockState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The devices' latest reports of their locked shares, with their offers, which cards verify.
+ * Immutable.
+ *
+ * @param devices by device name
+ */
+public record LockReports(Map<String, Report> devices) {
+  public static final LockReports NONE = new LockReports(Map.of());
+
+  /**
+   * One device's report.
+   *
+   * @param record the coordinator's record when the report arrived
+   * @param keys by key name
+   */
+  record Report(long record, Map<String, LockState> keys) {}
+
+  /** Returns the state of a share. */
+  public Optional<LockState> of(String device, String key) {
+    return Optional.ofNullable(keys(device).get(key));
+  }
+
+  private Map<String, LockState> keys(String device) {
+    Report report = devices.get(device);
+    return report == null ? Map.of() : report.keys();
+  }
+
+  /**
+   * Returns the question for a device, if it may have a locked share. A share stays locked for a
+   * while after the record has stopped saying so.
+   */
+  public Optional<DeviceProtocol.AskLocks> question(String device, Ring ring) {
+    Custody custody = ring.policy().custody();
+    boolean locks = custody.keys().stream().anyMatch(key -> custody.isLocked(key.name()));
+    if (!locks && keys(device).isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new DeviceProtocol.AskLocks(
+            keys(device).values().stream().map(LockState::offerId).toList()));
+  }
+
+  /** Returns a copy with a device's new report. */
+  public LockReports with(String device, DeviceProtocol.Locks reported, Ring ring) {
+    Map<String, LockState> keys = new TreeMap<>();
+    reported.keys().stream()
+        .filter(
+            lock ->
+                ring.key(lock.key()).isPresent() && lock.offer().length() <= UnlockOffer.MAX_CHARS)
+        .forEach(lock -> keys.put(lock.key(), completed(device, lock)));
+    return new LockReports(With.entry(devices, device, new Report(ring.sequence(), keys)));
+  }
+
+  /** Fills in an offer that the device left out. Without it, the next question asks for it. */
+  private LockState completed(String device, LockState lock) {
+    if (!lock.offer().isEmpty()) {
+      return lock;
+    }
+    Optional<LockState> known =
+        of(device, lock.key()).filter(old -> old.offerId().equals(lock.offerId()));
+    return new LockState(
+        lock.key(),
+        lock.state(),
+        lock.need(),
+        lock.agents(),
+        known.map(LockState::offerId).orElse(Octets.EMPTY),
+        known.map(LockState::offer).orElse(""),
+        lock.problem());
+  }
+
+  /** Returns words that change whenever a request has to look at a device's locks again. */
+  public List<String> summary(String device) {
+    return keys(device).values().stream()
+        .map(lock -> String.join(" ", device, lock.key(), lock.state(), lock.offerId().hex()))
+        .toList();
+  }
+
+  /** Describes the shares of all keys that are locked, in the record or at a device. */
+  public static LocksView view(Ring ring, Health health) {
+    List<LocksView.Share> shares = new ArrayList<>();
+    for (Ring.KeySet key : ring.keys()) {
+      for (KeyRecord.Device holder : key.record().devices()) {
+        String device = holder.name();
+        Optional<LockState> lock = health.locks().of(device, key.name());
+        if (key.deleted()
+            || ring.revokes(device)
+            || (lock.isEmpty() && !ring.policy().custody().isLocked(key.name()))) {
+          continue;
+        }
+        shares.add(
+            lock.filter(any -> !health.lost(device))
+                .map(
+                    one ->
+                        new LocksView.Share(
+                            key.name(),
+                            device,
+                            one.state(),
+                            one.need(),
+                            one.agents(),
+                            one.problem()))
+                .orElseGet(
+                    () ->
+                        new LocksView.Share(key.name(), device, LocksView.DOWN, 0, List.of(), "")));
+      }
+    }
+    return new LocksView(shares);
+  }
+}

@@ -1,0 +1,109 @@
+package io.countersign.deploy.cli.internal.unlock;
+
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.client.Document;
+import io.countersign.deploy.client.Requests;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.wire.LockState;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Files the requests by which approvers open a key's locked shares. */
+public final class UnlockRequests {
+  private static final Duration VALIDITY = Duration.ofDays(1);
+
+  private UnlockRequests() {}
+
+  /** Returns the devices that are up, and whose share of a key is locked. */
+  static List<String> locked(LocksView locks, String key) {
+    return locks.shares().stream()
+        .filter(share -> share.key().equals(key) && share.state().equals(LockState.LOCKED))
+        .map(LocksView.Share::device)
+        .toList();
+  }
+
+  /**
+   * Files a request for a key's locked devices, unless this requester has one open for the same
+   * order. It does not wait.
+   *
+   * @return the open request; empty if no share is locked
+   * @throws CommandFailure if the key opens only for single requests, and no resharing is pending
+   */
+  public static Optional<RequestView> file(Session session, String name)
+      throws IOException, InterruptedException {
+    Ring ring = session.ring();
+    Ring.KeySet key = session.key(name);
+    String order = order(ring, name);
+    String title =
+        "unlock-" + name + (order.isEmpty() ? "" : "-for-order-" + order.substring(0, 8));
+    Optional<RequestView> open =
+        session.api().requests().stream()
+            .filter(
+                view ->
+                    !view.over()
+                        && view.key().equals(name)
+                        && view.name().equals(title)
+                        && view.devices().down().isEmpty())
+            .findFirst();
+    List<String> devices = locked(session.api().locks(), name);
+    if (open.isPresent() || devices.isEmpty()) {
+      return open;
+    }
+    SignatureAlgorithm algorithm =
+        SignatureAlgorithm.fromLabel(
+            key.record().algorithms().values().stream()
+                .flatMap(List::stream)
+                .sorted()
+                .findFirst()
+                .orElseThrow());
+    Octets content = UnlockDocument.of(ring, name, devices, order).encode();
+    Document document =
+        Document.read(
+            new ByteArrayInputStream(content.toByteArray()), List.of(algorithm.hashAlgorithm()));
+    var wish =
+        new Requests.Wish(
+            document,
+            title,
+            key,
+            algorithm,
+            SigningRequest.MODE_ANY,
+            VALIDITY,
+            UnlockDocument.PURPOSE);
+    return Optional.of(session.api().submit(session.requests().fresh(wish).jws().text(), content));
+  }
+
+  /** Returns the id of the resharing that a key opens for. The admin key commits every order. */
+  private static String order(Ring ring, String key) {
+    Custody custody = ring.policy().custody();
+    if (!custody.unlock(key).equals(Custody.Storage.REQUEST)) {
+      return "";
+    }
+    boolean admin = key.equals(RingRecord.SWA);
+    List<ReshareOrder> orders =
+        ReshareOrder.pending(ring, Instant.now()).stream()
+            .filter(order -> admin || order.name().equals(key))
+            .toList();
+    if (orders.isEmpty() && (!admin || custody.leaving().isEmpty())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "key %s has unlock = request and no pending resharing, so there is nothing to unlock: the approvals of each request open its shares"
+              .formatted(key));
+    }
+    return orders.isEmpty() ? "" : orders.get(orders.size() - 1).id().hex();
+  }
+}
