@@ -8,6 +8,7 @@ import io.countersign.device.internal.core.Input;
 import io.countersign.device.internal.core.Job;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +40,18 @@ final class JobRunner {
   /**
    * @param compute the executor for exponentiations
    */
-  JobRunner(ActorContext<CoreMessage> context, DeviceSetup setup, Executor compute) {
+  JobRunner(
+      ActorContext<CoreMessage> context, DeviceSetup setup, ShareLocks locks, Executor compute) {
     this.context = context;
     this.setup = setup;
     this.work =
         new ShareSigner(
-            setup.name(), setup.vault(), setup.identity(), setup.random(), setup.gate());
+            setup.name(),
+            setup.vault(),
+            setup.identity(),
+            setup.random(),
+            setup.gate(),
+            Optional.of(locks));
     this.compute = compute;
   }
 

@@ -45,7 +45,7 @@ final class ReshareRunner {
   private volatile boolean closed;
   private String lastProblem = "";
 
-  ReshareRunner(ActorContext<CoreMessage> context, DeviceSetup setup) {
+  ReshareRunner(ActorContext<CoreMessage> context, DeviceSetup setup, ShareLocks locks) {
     this.setup = setup;
     this.device = context.getSelf();
     this.thread =
@@ -56,7 +56,7 @@ final class ReshareRunner {
             statement -> Octets.of(setup.identity().sign(statement.toByteArray())),
             setup.vault().engine(),
             setup.random(),
-            new VaultShares(setup),
+            new VaultShares(setup, locks),
             this::shut);
   }
 

@@ -134,6 +134,11 @@ final class ShareFiles {
     }
   }
 
+  /** Returns true if a key's shares are in a lock file. */
+  boolean isLocked(String key) {
+    return ShareVault.isLocked(folder, key);
+  }
+
   /** Creates the directory durably with mode 0700, unless it exists. */
   void createFolder() throws IOException {
     if (!Files.isDirectory(folder)) {

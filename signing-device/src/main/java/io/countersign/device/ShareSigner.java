@@ -5,6 +5,7 @@ import io.countersign.device.internal.core.Job.NextHop;
 import io.countersign.device.internal.core.Job.Outcome;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
@@ -19,6 +20,7 @@ import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.security.SecureRandom;
+import java.util.Optional;
 
 /**
  * Performs the computations that the core has authorized. This is the only place where a running
@@ -33,9 +35,21 @@ final class ShareSigner {
   private final IdentitySigner identity;
   private final SecureRandom random;
   private final Gate gate;
+  private final Optional<ShareLocks> locks;
 
   ShareSigner(
       String device, ShareVault vault, IdentitySigner identity, SecureRandom random, Gate gate) {
+    this(device, vault, identity, random, gate, Optional.empty());
+  }
+
+  ShareSigner(
+      String device,
+      ShareVault vault,
+      IdentitySigner identity,
+      SecureRandom random,
+      Gate gate,
+      Optional<ShareLocks> locks) {
+    this.locks = locks;
     this.device = device;
     this.gate = gate;
     this.vault = vault;
@@ -79,28 +93,38 @@ final class ShareSigner {
 
   private Outcome computed(Job job) {
     try {
-      ShareVault.Held held =
+      Optional<Ring.KeySet> locked = locks.flatMap(all -> all.keyOf(job.keyId()));
+      if (locked.isPresent()) {
+        return locks.orElseThrow().withShare(locked.get(), job, held -> computed(job, held));
+      }
+      return computed(
+          job,
           vault
               .held(job.keyId())
-              .orElseThrow(() -> new CheckFailed("share", "no share of key " + job.keyId()));
-      EncodedMessage em = held.record().encode(job.header());
-      if (job instanceof NextHop next) {
-        return hop(held, em, next);
-      }
-      if (job instanceof Job.HopProof asked) {
-        return new Job.ProofMade(
-            serialSigner(held).prove(asked.header(), em, asked.earlier()).encode(held.record()));
-      }
-      if (job instanceof Job.Partial) {
-        return partial(held, em, job);
-      }
-      if (job instanceof Job.Proof) {
-        return proof(held, em, job);
-      }
-      throw new IllegalStateException("no handler for " + job.getClass().getName());
+              .orElseThrow(() -> new CheckFailed("share", "no share of key " + job.keyId())));
+    } catch (RefusalException staysLocked) {
+      return new Job.Failed(staysLocked.refusal(), 0);
     } catch (CheckFailed failed) {
       return new Job.Failed(RefusalException.of(failed), failed.culprit().orElse(0));
     }
+  }
+
+  private Outcome computed(Job job, ShareVault.Held held) {
+    EncodedMessage em = held.record().encode(job.header());
+    if (job instanceof NextHop next) {
+      return hop(held, em, next);
+    }
+    if (job instanceof Job.HopProof asked) {
+      return new Job.ProofMade(
+          serialSigner(held).prove(asked.header(), em, asked.earlier()).encode(held.record()));
+    }
+    if (job instanceof Job.Partial) {
+      return partial(held, em, job);
+    }
+    if (job instanceof Job.Proof) {
+      return proof(held, em, job);
+    }
+    throw new IllegalStateException("no handler for " + job.getClass().getName());
   }
 
   /** Computes {@code y = |u^a|} and signs {@code Enc("countersign/partial", H, i, y)}. */

@@ -39,4 +39,13 @@ public interface ShareSource {
   default VaultKey sealingKey() throws IOException {
     throw new IOException("its share source cannot store shares");
   }
+
+  /**
+   * Derives the key that encrypts a share file, for a file that comes out of a lock.
+   *
+   * @return the key, which the caller closes
+   */
+  default VaultKey vaultKey(byte[] file) {
+    throw new IllegalStateException("its share source has no passphrase");
+  }
 }

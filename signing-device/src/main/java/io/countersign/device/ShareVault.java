@@ -55,6 +55,11 @@ public final class ShareVault implements AutoCloseable {
    */
   private final Map<String, Held> staged = new ConcurrentHashMap<>();
 
+  /** True if share files have appeared since the shares were loaded. */
+  private volatile boolean outdated;
+
+  private volatile Runnable onDisarm = () -> {};
+
   /** True once permanently closed. Written under the write lock. */
   private volatile boolean closed;
 
@@ -113,9 +118,10 @@ public final class ShareVault implements AutoCloseable {
     return new ShareVault(engine, held, wanted(ring, device), List.of());
   }
 
-  /** Returns the ids of the keys of which the configuration gives the device a share. */
+  /** Returns the ids of the device's shares in the configuration, except those of locked keys. */
   static Set<KeyId> wanted(Ring ring, String device) {
     return ring.keysOf(device).stream()
+        .filter(key -> !ring.policy().custody().isLocked(key.name()))
         .flatMap(key -> key.families().values().stream())
         .map(PublicRecord::keyId)
         .collect(toUnmodifiableSet());
@@ -125,7 +131,22 @@ public final class ShareVault implements AutoCloseable {
    * Returns true if the vault was loaded for exactly the keys that the configuration now assigns.
    */
   boolean isOf(Ring ring, String device) {
-    return content.wanted().equals(wanted(ring, device));
+    return !outdated && content.wanted().equals(wanted(ring, device));
+  }
+
+  /** Makes {@link #isOf} false until the vault is armed again. */
+  void outdate() {
+    outdated = true;
+  }
+
+  /** Sets what else to erase when the vault disarms or closes. No computation runs meanwhile. */
+  void onDisarm(Runnable erase) {
+    onDisarm = erase;
+  }
+
+  /** Returns true if a key's shares in a directory are locked, so that no passphrase opens them. */
+  public static boolean isLocked(Path folder, String key) {
+    return new LockFolder(folder).has(key);
   }
 
   /**
@@ -353,6 +374,7 @@ public final class ShareVault implements AutoCloseable {
     if (opened.engine != engine) {
       throw new IllegalArgumentException("the shares are in another engine");
     }
+    outdated = false;
     replace(opened.content, false);
   }
 
@@ -362,6 +384,7 @@ public final class ShareVault implements AutoCloseable {
         () -> {
           replace(Content.NONE, false);
           eraseStaged(held -> true);
+          onDisarm.run();
         });
   }
 
@@ -369,6 +392,9 @@ public final class ShareVault implements AutoCloseable {
     exclusively(
         () -> {
           closed |= forGood;
+          if (forGood) {
+            onDisarm.run();
+          }
           Content before = content;
           content = closed ? Content.NONE : next;
           before.erase();

@@ -27,6 +27,8 @@ import io.countersign.device.internal.core.Input;
 import io.countersign.device.internal.core.Step;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.log.Restoration;
@@ -48,6 +50,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actor of a signing device. It feeds inputs to the {@link DeviceCore} and carries out each
@@ -77,6 +80,8 @@ public final class SigningDevice {
   private final DeviceSetup setup;
   private final ActorRef<DeviceFront.FromCore> front;
   private final ShareInventory inventory;
+  private final ShareLocks locks;
+  private final UnlockDesk unlocking;
   private final JobRunner jobs;
   private final ReshareRunner resharing;
   private final Executor compute;
@@ -94,11 +99,15 @@ public final class SigningDevice {
     this.context = context;
     this.setup = setup;
     this.front = front;
-    this.inventory = inventory(setup.vault(), setup.shares(), setup.log());
+    ActorRef<CoreMessage> self = context.getSelf();
+    LockSetup lockSetup = LockSetup.of(setup, () -> self.tell(new SharesReloaded(null)));
+    this.locks = new ShareLocks(lockSetup);
+    this.inventory = inventory(locks, setup.shares(), setup.log());
     this.compute =
         context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMPUTE_DISPATCHER));
-    this.jobs = new JobRunner(context, setup, compute);
-    this.resharing = new ReshareRunner(context, setup);
+    this.unlocking = new UnlockDesk(lockSetup, locks, compute, setup.limits().approvals());
+    this.jobs = new JobRunner(context, setup, locks, compute);
+    this.resharing = new ReshareRunner(context, setup, locks);
     this.records = new RecordTaker(setup.ring(), setup.records(), compute);
     this.head = setup.log().head();
     this.speaker = HeadSpeaker.of(setup.name(), setup.identity());
@@ -123,6 +132,7 @@ public final class SigningDevice {
 
   private Behavior<CoreMessage> begin(TimerScheduler<CoreMessage> timers) {
     timers.startTimerWithFixedDelay(new Ticked(), setup.limits().tick());
+    unlocking.settle();
     state = state.with(setup.log().handOverLedger()).with(setup.log().heads());
     setup.vault().problems().forEach(problem -> context.getLog().warn("{}", problem));
     step(
@@ -166,6 +176,7 @@ public final class SigningDevice {
               + " requests that are still valid");
     }
     jobs.tick();
+    unlocking.settle();
     resharing.tick();
     return step(new Input.Tick(now(), monotonic()));
   }
@@ -182,6 +193,12 @@ public final class SigningDevice {
     front.tell(new DeviceFront.Taken(asked.from(), asked.bytes()));
     if (asked.message() instanceof DeviceProtocol.Reshare carrier) {
       resharing.ask(asked.from(), carrier);
+      return Behaviors.same();
+    }
+    if (unlocking.answer(
+        asked.message(),
+        state.ledger().vetoes(),
+        reply -> front.tell(new DeviceFront.Answer(asked.from(), reply)))) {
       return Behaviors.same();
     }
     if (asked.message() instanceof DeviceProtocol.Heads told) {
@@ -292,6 +309,7 @@ public final class SigningDevice {
     } else if (effect instanceof Effect.ApplyConfig obey) {
       records.obey(obey.next());
       reloadShares();
+      unlocking.settle();
       resharing.tick();
     } else if (effect instanceof Effect.Note note) {
       log(note);
@@ -334,7 +352,7 @@ public final class SigningDevice {
     return new DeviceProtocol.DeviceState(
         report.id(),
         setup.name(),
-        setup.vault().ready(),
+        locks.ready(),
         setup.vault().engine().name(),
         setup.vault().engine().eraseGuarantee(),
         setup.ring().sequence(),
@@ -381,7 +399,7 @@ public final class SigningDevice {
   }
 
   /** Returns a view of the shares that tells the core only which ones exist. */
-  private static ShareInventory inventory(ShareVault vault, ShareSource shares, DeviceLog log) {
+  private static ShareInventory inventory(ShareLocks locks, ShareSource shares, DeviceLog log) {
     return new ShareInventory() {
       @Override
       public Optional<String> restoreId() {
@@ -390,7 +408,13 @@ public final class SigningDevice {
 
       @Override
       public boolean isUsable(KeyId keyId) {
-        return vault.held(keyId).isPresent();
+        return locks.isUsable(keyId);
+      }
+
+      @Override
+      public void admit(
+          Ring ring, SignedRequest request, SignedRequest approved, @Nullable Octets content) {
+        locks.admit(ring, request, approved, content);
       }
 
       @Override

@@ -51,7 +51,9 @@ final class VaultOpener {
     try {
       Set<KeyId> wanted = ShareVault.wanted(ring, device);
       for (Ring.KeySet key : ring.keysOf(device)) {
-        openKey(key, key.indexOf(device).orElseThrow());
+        if (!ring.policy().custody().isLocked(key.name()) && !files.isLocked(key.name())) {
+          openKey(key, key.indexOf(device).orElseThrow());
+        }
       }
       ring.retiredKeys().forEach(this::destroy);
       done = true;

@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
@@ -34,8 +36,10 @@ final class VaultShares implements ReshareStorage {
   private static final String JOURNAL = ".reshare";
 
   private final DeviceSetup setup;
+  private final ShareLocks locks;
 
-  VaultShares(DeviceSetup setup) {
+  VaultShares(DeviceSetup setup, ShareLocks locks) {
+    this.locks = locks;
     this.setup = setup;
   }
 
@@ -92,6 +96,12 @@ final class VaultShares implements ReshareStorage {
 
   @Override
   public Source source(Ring ring, ReshareOrder order) {
+    if (locks.governs(order.name())) {
+      if (!locks.has(order.name(), order.source())) {
+        return Source.NONE;
+      }
+      return locks.required(order.name()).isOpenFor(order) ? Source.READY : Source.LOCKED;
+    }
     return isLoaded(order.source().keyId()) ? Source.READY : Source.NONE;
   }
 
@@ -101,6 +111,9 @@ final class VaultShares implements ReshareStorage {
    */
   @Override
   public <T> T withOldShare(ReshareOrder order, Function<KeyShare, T> deal) {
+    if (locks.governs(order.name())) {
+      return locks.withShare(order, deal);
+    }
     KeyId id = order.source().keyId();
     ShareVault.Held held = setup.vault().held(id).orElseThrow(() -> unusable(order));
     try {
@@ -127,9 +140,14 @@ final class VaultShares implements ReshareStorage {
     boolean written = false;
     try (VaultKey key = setup.shares().sealingKey()) {
       ShareFiles files = files();
+      Map<String, byte[]> sealed = new HashMap<>();
       for (int row = 0; row < rows.secrets().size(); row++) {
-        byte[] sealed = key.seal(ShareVault.label(next, setup.self().serial(), row), rows.get(row));
-        files.write(files.path(order.name(), next, row), sealed);
+        sealed.put(
+            files.path(order.name(), next, row).getFileName().toString(),
+            key.seal(ShareVault.label(next, setup.self().serial(), row), rows.get(row)));
+      }
+      if (locks.store(order.name(), sealed)) {
+        return;
       }
       written = true;
     } catch (ShareFileException e) {
@@ -145,7 +163,7 @@ final class VaultShares implements ReshareStorage {
 
   @Override
   public boolean isStored(String key, KeyId id) throws IOException {
-    return !files().of(key, id).isEmpty();
+    return !files().of(key, id).isEmpty() || locks.isStored(key, id);
   }
 
   @Override
@@ -157,5 +175,6 @@ final class VaultShares implements ReshareStorage {
   public void destroy(String key, KeyId id) throws IOException {
     setup.vault().unstage(id);
     files().destroy(key, id);
+    locks.destroy(key, id);
   }
 }

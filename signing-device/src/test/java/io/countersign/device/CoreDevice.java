@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.check.ShareInventory;
 import io.countersign.device.internal.core.CoreState;
 import io.countersign.device.internal.core.DeviceCore;
 import io.countersign.device.internal.core.Effect;
@@ -10,8 +11,10 @@ import io.countersign.device.internal.core.Step;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.log.EventReader;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.security.SecureRandom;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A synchronous harness around a device's core, with real shares and an in-memory log that loses
@@ -69,6 +73,16 @@ final class CoreDevice {
    * @param ring the device's configuration
    */
   CoreDevice(int index, DeviceLimits limits, ShareVault vault, Ring ring) {
+    this(index, limits, vault, ring, Optional.empty());
+  }
+
+  /** Creates a device that has locks. */
+  CoreDevice(int index, Ring ring, ShareVault vault, ShareLocks locks) {
+    this(index, DeviceLimits.DEFAULT, vault, ring, Optional.of(locks));
+  }
+
+  private CoreDevice(
+      int index, DeviceLimits limits, ShareVault vault, Ring ring, Optional<ShareLocks> locks) {
     this.index = index;
     this.ring = ring;
     this.core =
@@ -76,12 +90,32 @@ final class CoreDevice {
             new DeviceCore(
                 ring,
                 Bench.party(index),
-                keyId -> vault.held(keyId).isPresent(),
+                locks.map(CoreDevice::inventory).orElse(keyId -> vault.held(keyId).isPresent()),
                 octets -> Octets.of(Bench.identity(index).sign(octets.toByteArray())),
                 limits);
     this.work =
         new ShareSigner(
-            "device-" + index, vault, Bench.identity(index), new SecureRandom(), Gate.ALWAYS);
+            "device-" + index,
+            vault,
+            Bench.identity(index),
+            new SecureRandom(),
+            Gate.ALWAYS,
+            locks);
+  }
+
+  private static ShareInventory inventory(ShareLocks locks) {
+    return new ShareInventory() {
+      @Override
+      public boolean isUsable(KeyId keyId) {
+        return locks.isUsable(keyId);
+      }
+
+      @Override
+      public void admit(
+          Ring ring, SignedRequest request, SignedRequest approved, @Nullable Octets content) {
+        locks.admit(ring, request, approved, content);
+      }
+    };
   }
 
   void tick() {

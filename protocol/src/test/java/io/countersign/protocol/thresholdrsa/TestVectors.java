@@ -26,7 +26,7 @@ final class TestVectors {
   private final JsonNode root;
   private final PublicRecord record;
 
-  private TestVectors(String name) {
+  TestVectors(String name) {
     this.name = name;
     this.root = TestFiles.json("vectors/" + name + ".json");
     this.record = readRecord();

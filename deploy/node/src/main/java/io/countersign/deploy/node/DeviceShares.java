@@ -5,6 +5,7 @@ import io.countersign.deploy.tls.Secrets;
 import io.countersign.device.ShareSource;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Passphrase;
+import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -36,6 +37,13 @@ record DeviceShares(NodeConfig.DevicePart device, Ring ring, String name, Secret
   public VaultKey sealingKey() throws IOException {
     try (Passphrase passphrase = Secrets.passphrase(device.passphraseFile())) {
       return ShareVault.sealingKey(device.shares(), passphrase, engine);
+    }
+  }
+
+  @Override
+  public VaultKey vaultKey(byte[] file) {
+    try (Passphrase passphrase = Secrets.passphrase(device.passphraseFile())) {
+      return ShareSealing.vaultOf(file, passphrase, engine);
     }
   }
 

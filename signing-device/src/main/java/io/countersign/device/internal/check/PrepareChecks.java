@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.internal.SigningModes;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -202,6 +203,12 @@ public final class PrepareChecks {
     if (Mandate.isMandate(request.request())) {
       throw new RefusalException(
           Code.NOT_AUTHORIZED, "request:purpose", "a batch or grant is approved, and never signed");
+    }
+    if (UnlockDocument.isRequested(request.request())) {
+      throw new RefusalException(
+          Code.NOT_AUTHORIZED,
+          "request:purpose",
+          "an unlock request is approved, and never signed");
     }
     if (MemberCertificate.isRequested(request.request())) {
       MemberCertificate.require(ring, request, content);

@@ -1,8 +1,12 @@
 package io.countersign.device.internal.check;
 
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.KeyId;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Tells the checks which shares a device has, without giving access to them. */
 @FunctionalInterface
@@ -20,6 +24,15 @@ public interface ShareInventory {
   default boolean isStored(String key, PublicRecord record) {
     return false;
   }
+
+  /**
+   * Notes that a request has passed all checks, so that a locked share may open for it.
+   *
+   * @param approved the request that the approvals are for: itself, or its batch or grant
+   * @throws io.countersign.device.internal.refusal.RefusalException if the share stays locked
+   */
+  default void admit(
+      Ring ring, SignedRequest request, SignedRequest approved, @Nullable Octets content) {}
 
   /** Returns the id of the restore that brought the shares back from a backup, if there was one. */
   default Optional<String> restoreId() {

@@ -21,7 +21,9 @@ import io.countersign.device.internal.refusal.Printable;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
@@ -77,6 +79,7 @@ public final class DeviceCore {
   private final Ring.Party self;
   private final UnaryOperator<Octets> identity;
   private final DeviceLimits limits;
+  private final ShareInventory holdings;
   private final SessionHeaders sessions;
   private final LedgerCapacity room;
   private final PrepareChecks prepareChecks;
@@ -103,6 +106,7 @@ public final class DeviceCore {
     this.self = self;
     this.identity = identity;
     this.limits = limits;
+    this.holdings = holdings;
     this.room = new LedgerCapacity(limits);
     this.prepareChecks = new PrepareChecks(ring, self, holdings, limits);
     this.quorum = new QuorumCheck(ring, self, limits.approvals());
@@ -250,6 +254,7 @@ public final class DeviceCore {
     slot.ifPresent(one -> step.state().ledger().vetoes().requireNotEnded(one.mandate().id()));
     Optional<Attempt> known = step.state().ledger().known(checked);
     if (known.isPresent()) {
+      admit(checked, prepare);
       return step.send(from, Replies.voted(prepare.request(), known.get()));
     }
     // Check the quorum first: parsing a configuration record is expensive, and this one may be
@@ -266,6 +271,7 @@ public final class DeviceCore {
     ProposedRecord.check(request, prepare.content(), ring, now, repeated);
     step.state().ledger().requireCommitment(ringRecord, request, now);
     AttemptLedger withRoom = room.require(step.state().ledger(), checked, ringRecord, now);
+    admit(checked, prepare);
     Octets signature = identity.apply(SignedOctets.vote(checked.header(), checked.index()));
     Voted vote =
         new Voted(
@@ -283,6 +289,11 @@ public final class DeviceCore {
             .act(vote)
             .send(from, Replies.voted(prepare.request(), Attempt.of(vote)));
     return SerialSigning.expect(voted, sessions, checked);
+  }
+
+  private void admit(PrepareChecks.Checked checked, Prepare prepare) {
+    SignedRequest approved = checked.mandate().map(Mandate::parent).orElse(checked.request());
+    holdings.admit(ring, checked.request(), approved, prepare.content());
   }
 
   /** Logs a finished computation where required, then sends its result to all waiting senders. */
