@@ -4,6 +4,7 @@ import io.countersign.coordinator.internal.combine.CombineOutcome;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.thresholdrsa.Culprit;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -134,11 +135,19 @@ final class DeviceReplyHandler {
         && !chaining.hops().isEmpty()) {
       step.note(reason);
       SerialRound.onAccusation(step, device, chaining);
+    } else if (refusal.check().equals("epoch:ended") && isBeingReshared(step)) {
+      Attempts.fail(step, reason, List.of(), List.of());
     } else if (refusal.code() == Refusal.Code.ATTEMPT_USED) {
       onUsed(step, name, reason);
     } else {
       Attempts.fail(step, reason, List.of(), List.of(name));
     }
+  }
+
+  /** Returns true if a device can honestly be an epoch ahead of this coordinator. */
+  private static boolean isBeingReshared(TransitionBuilder step) {
+    return ReshareOrder.pending(step.ring(), step.resolved().key().name(), step.wallClock())
+        .isPresent();
   }
 
   /**

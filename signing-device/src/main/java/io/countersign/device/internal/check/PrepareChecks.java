@@ -81,7 +81,6 @@ public final class PrepareChecks {
     request.requireRequesterIn(ring);
     request.requireValidAt(now);
     Ring.KeySet key = key(request.request());
-    checkEpoch(key, prepare.plan());
     EpochCheck.require(ring, key, prepare.plan());
     int index = index(key);
     checkRestore(request.request());
@@ -154,21 +153,6 @@ public final class PrepareChecks {
       throw new RefusalException(Code.EXPIRED, "request:key", "key " + key.name() + " was deleted");
     }
     return key;
-  }
-
-  /**
-   * Refuses a plan of another epoch as temporary. Nodes apply the record that ends a resharing at
-   * different moments, and a lasting refusal would lose the request.
-   */
-  private void checkEpoch(Ring.KeySet key, Plan plan) {
-    int epoch = KeyEpochs.epoch(key);
-    if (plan.epoch() != epoch && !key.record().families().containsValue(plan.keyId().hex())) {
-      throw new RefusalException(
-          Code.NOT_READY,
-          "header:epoch",
-          "the plan is for epoch %d of key %s, and %s is at epoch %d"
-              .formatted(plan.epoch(), key.name(), self.name(), epoch));
-    }
   }
 
   private int index(Ring.KeySet key) {
