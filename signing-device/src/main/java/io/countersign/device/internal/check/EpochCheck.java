@@ -1,7 +1,6 @@
 package io.countersign.device.internal.check;
 
 import io.countersign.device.internal.refusal.RefusalException;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.wire.DeviceProtocol.Plan;
@@ -18,20 +17,16 @@ public final class EpochCheck {
   /**
    * Requires that the plan is not for an ended or future epoch.
    *
-   * @throws RefusalException {@code epoch:ended} or {@code epoch:behind}
+   * @throws RefusalException {@code header:epoch}, as a temporary refusal
    */
   public static void require(Ring ring, Ring.KeySet key, Plan plan) {
     int current = KeyEpochs.epoch(key);
-    if (plan.epoch() == current
-        || ring.formatVersion() < AccessPolicy.RECORD_VERSION
-        || key.record().families().containsValue(plan.keyId().hex())) {
-      return;
+    if (plan.epoch() != current && !key.record().families().containsValue(plan.keyId().hex())) {
+      throw new RefusalException(
+          Code.NOT_READY,
+          "header:epoch",
+          "the plan is for epoch %d of key %s, and record %d has epoch %d"
+              .formatted(plan.epoch(), key.name(), ring.sequence(), current));
     }
-    String detail =
-        "the plan is for epoch %d of key %s, and record %d has epoch %d"
-            .formatted(plan.epoch(), key.name(), ring.sequence(), current);
-    throw plan.epoch() < current
-        ? new RefusalException(Code.ATTEMPT_USED, "epoch:ended", detail)
-        : new RefusalException(Code.NOT_READY, "epoch:behind", detail);
   }
 }
