@@ -1,0 +1,417 @@
+package io.countersign.device;
+
+import static io.countersign.protocol.testing.TestRing.MAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.device.internal.reshare.OrderJournal;
+import io.countersign.device.internal.reshare.Participant;
+import io.countersign.protocol.evidence.KeyEpochs;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.PublicRecordEntry;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.AutomaticRecord.Commit;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.reshare.internal.ReshareMessage;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Acknowledged;
+import io.countersign.protocol.reshare.internal.ReshareMessage.AskReceipt;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Complained;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Confirm;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Deal;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Dealt;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Declined;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Deliver;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Destroyed;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Invite;
+import io.countersign.protocol.reshare.internal.ReshareMessage.Trial;
+import io.countersign.protocol.reshare.internal.Run;
+import io.countersign.protocol.reshare.internal.RunHeader;
+import io.countersign.protocol.reshare.internal.SignedDealing;
+import io.countersign.protocol.reshare.internal.SignedKey;
+import io.countersign.protocol.testing.FurtherKey;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Dealer;
+import io.countersign.protocol.thresholdrsa.Dealing;
+import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.ImportedKey;
+import io.countersign.protocol.thresholdrsa.KeyShare;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.ReshareDealing;
+import io.countersign.protocol.thresholdrsa.SecretList;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import io.countersign.protocol.wire.Refusal;
+import java.math.BigInteger;
+import java.security.SecureRandom;
+import java.security.interfaces.RSAPrivateCrtKey;
+import java.security.spec.RSAPrivateCrtKeySpec;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Runs real participants against honest and hostile coordinators, and crashes them. */
+class ParticipantTest {
+  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final String ONE = "device-1";
+  private static final String TWO = "device-2";
+  private static final String THREE = "device-3";
+  private static final List<String> ALL = List.of(ONE, TWO, THREE);
+
+  private final TestResharing records = new TestResharing(MADE);
+  private final TestPeople people = new TestPeople(MADE);
+  private final Map<String, MemoryStorage> disks = new HashMap<>();
+  private final Map<String, Participant> devices = new HashMap<>();
+  private Ring ring = MADE.freshRing();
+  private Optional<Refusal> shut = Optional.empty();
+
+  ParticipantTest() {
+    people.take(ring, RingChange.of(ring).refresh(MAIN));
+    install(MAIN, MADE.dealing(MAIN));
+  }
+
+  private void install(String key, Dealing dealing) {
+    for (String name : ALL) {
+      MemoryStorage disk = new MemoryStorage(name);
+      int index = ALL.indexOf(name) + 1;
+      ring.key(key)
+          .orElseThrow()
+          .families()
+          .forEach(
+              (family, sharing) ->
+                  disk.shares.put(
+                      sharing.keyId(), dealing.share(family, index).load(Bench.ENGINE)));
+      disks.put(name, disk);
+      restart(name);
+    }
+  }
+
+  private MemoryStorage disk(String name) {
+    return Objects.requireNonNull(disks.get(name));
+  }
+
+  private static UnaryOperator<Octets> identity(String name) {
+    return statement -> Octets.of(MADE.identity(name).sign(statement.toByteArray()));
+  }
+
+  private void restart(String name) {
+    devices.put(
+        name,
+        new Participant(
+            name, identity(name), Bench.ENGINE, new SecureRandom(), disk(name), () -> shut));
+  }
+
+  private ReshareMessage ask(String name, ReshareMessage message) {
+    ReshareMessage reply =
+        Objects.requireNonNull(devices.get(name))
+            .answer(ReshareMessage.of(message.wire()), ring.snapshot(), Instant.now());
+    disk(name).step(); // The process may also end after its last write, before it answers.
+    return ReshareMessage.of(reply.wire());
+  }
+
+  private void clean(String name) throws Exception {
+    Objects.requireNonNull(devices.get(name)).clean(ring.snapshot(), Instant.now());
+  }
+
+  private ReshareOrder order(String key) {
+    return ReshareOrder.pending(ring, key, Instant.now()).orElseThrow();
+  }
+
+  private TestRun begin(int epoch) {
+    return new TestRun(ring, order(MAIN), epoch, ALL, this::ask);
+  }
+
+  private void commit(Commit commit) {
+    records.take(ring, records.draft(ring, List.of(commit), List.of(), Instant.now()));
+  }
+
+  private void assertDeclines(String name, ReshareMessage message, String check) {
+    assertThat(TestRun.as(Declined.class, ask(name, message)).refusal().check()).isEqualTo(check);
+  }
+
+  /** Asks for a receipt, and requires that the device then has the committed share and no other. */
+  private void assertHoldsOnly(String name, String key, PublicRecord sharing) {
+    Destroyed reply = TestRun.as(Destroyed.class, ask(name, new AskReceipt(key, sharing.epoch())));
+    assertThat(reply.receipt().isValid(ring)).isTrue();
+    assertThat(disk(name).shares).containsOnlyKeys(sharing.keyId());
+    disk(name).shares.values().forEach(share -> share.checkAgainst(sharing));
+    assertThat(disk(name).journals()).isEmpty();
+  }
+
+  @Test
+  void aRefreshReplacesAllSharesAndLogsEveryAct() {
+    begin(1).finish();
+    Commit commit = begin(2).finish();
+    assertDeclines(ONE, new AskReceipt(MAIN, 2), "reshare:behind");
+    assertThat(disk(ONE).shares).as("add, mult and two candidates").hasSize(4);
+
+    commit(commit);
+
+    ALL.forEach(name -> assertHoldsOnly(name, MAIN, commit.shared()));
+    assertThat(disk(ONE).log.subList(3, disk(ONE).log.size()))
+        .containsExactly(
+            "node-reshare-joined",
+            "node-reshare-dealt",
+            "node-reshare-stored",
+            "node-share-destroyed",
+            "node-share-destroyed",
+            "node-share-destroyed",
+            "node-destruction-receipt");
+  }
+
+  @Test
+  void aDeviceLeavesAKeyAndLaterJoinsItWithoutAShare() {
+    var holders = order(MAIN).target().devices();
+    people.take(ring, RingChange.of(ring).reshare(MAIN, 2, holders.subList(1, 3)));
+    commit(begin(1).finish());
+    assertThat(ask(ONE, new AskReceipt(MAIN, 1))).isInstanceOf(Destroyed.class);
+    assertThat(disk(ONE).shares).isEmpty();
+
+    people.take(ring, RingChange.of(ring).reshare(MAIN, 3, holders));
+    Commit commit = begin(2).finish();
+    commit(commit);
+
+    ALL.forEach(name -> assertHoldsOnly(name, MAIN, commit.shared()));
+  }
+
+  @Test
+  void aCrashAtAnyWriteLeavesExactlyOneWorkingEpoch() throws Exception {
+    Ring ordered = ring.snapshot();
+    int crashes = 0;
+    for (int at = 1; at <= 40 && crashes == at - 1; at++) {
+      ring = ordered.snapshot();
+      install(MAIN, MADE.dealing(MAIN));
+      disk(ONE).crashAt = at;
+      Commit commit;
+      try {
+        commit = begin(1).finish();
+      } catch (MemoryStorage.Crash crash) {
+        crashes++;
+        restart(ONE);
+        clean(ONE);
+        assertThat(disk(ONE).shares).containsKey(order(MAIN).source().keyId());
+        commit = begin(2).finish();
+      }
+      commit(commit);
+      try {
+        ask(ONE, new AskReceipt(MAIN, 1));
+      } catch (MemoryStorage.Crash crash) {
+        crashes++;
+        restart(ONE);
+      }
+      disk(ONE).crashAt = 0;
+      assertHoldsOnly(ONE, MAIN, commit.shared());
+    }
+    assertThat(crashes).isBetween(15, 39);
+  }
+
+  @Test
+  void dealingsAndAcknowledgementsSurviveARestartButEncryptionKeysDoNot() throws Exception {
+    TestRun run = begin(1);
+    assertThat(begin(1).run.hash()).isEqualTo(run.run.hash());
+    List<Dealt> dealings = run.deal();
+    restart(TWO);
+    Map<String, ReshareMessage> replies = run.deliver(dealings);
+    restart(ONE);
+    clean(ONE);
+
+    assertThat(run.deal()).isEqualTo(dealings);
+    assertThat(run.deliver(dealings)).isEqualTo(replies);
+    assertThat(replies.get(ONE)).isInstanceOf(Acknowledged.class);
+    assertThat(replies.get(TWO))
+        .isInstanceOfSatisfying(Declined.class, lost -> assertThat(lost.highest()).isEqualTo(1));
+    assertDeclines(ONE, new Invite(run.run.order().id(), 1), "reshare:epoch");
+  }
+
+  @Test
+  void aWrongSubShareNamesItsSenderAndAFalseComplaintItsAuthor() {
+    TestRun honest = begin(1);
+    Run run = honest.run;
+    Dealt good = honest.deal().get(0);
+    ReshareDealing dealing = run.checked(good.dealing());
+    List<Octets> ciphertexts = new ArrayList<>(good.ciphertexts());
+    int bits = run.plan().subShareBits();
+    try (SecretList wrong =
+        SecretList.generate(
+            run.plan().phf().size(), row -> Bench.ENGINE.load(new byte[] {7}, bits))) {
+      ciphertexts.set(2, run.channel(dealing, THREE, Bench.ENGINE).seal(wrong));
+    }
+    SignedDealing signed =
+        SignedDealing.sign(run.hash(), ONE, good.dealing().body(), ciphertexts, identity(ONE));
+    Dealt bad = new Dealt(good.order(), 1, run.hash(), signed, ciphertexts);
+    run.verify(ONE, bad);
+
+    Complained complaint = TestRun.as(Complained.class, ask(THREE, run.deliver(bad, THREE)));
+
+    assertThat(run.judge(THREE, complaint, bad)).isEqualTo(ONE);
+    assertThat(run.judge(THREE, complaint, good)).isEqualTo(THREE);
+    assertThatThrownBy(() -> run.judge(TWO, complaint, bad)).hasMessageContaining("did not sign");
+    assertThat(disk(THREE).log).contains("node-reshare-complained");
+    ask(TWO, run.deliver(good, TWO));
+    assertDeclines(TWO, run.deliver(bad, TWO), "reshare:twice");
+  }
+
+  @Test
+  void dealsOnlyOnceAndOnlyToSignedKeysOfTheOrderedDevices() {
+    TestRun earlier = begin(1);
+    TestRun run = begin(2);
+    RunHeader good = run.run.header();
+    ReshareOrder order = run.run.order();
+    SignedKey third = good.keys().get(2);
+    for (SignedKey forged :
+        List.of(
+            earlier.run.header().keys().get(2),
+            good.keys().get(1),
+            new SignedKey(THREE, good.keys().get(1).key(), third.signature()),
+            SignedKey.sign(order, 2, THREE, Octets.of(new byte[91]), identity(THREE)),
+            SignedKey.sign(
+                order, 2, TestRing.COORDINATOR, third.key(), identity(TestRing.COORDINATOR)))) {
+      List<SignedKey> keys = List.of(good.keys().get(0), good.keys().get(1), forged);
+      assertDeclines(
+          ONE,
+          new Deal(new RunHeader(order.id(), 2, good.sources(), good.row(), keys)),
+          "reshare:header");
+    }
+    for (RunHeader wrong :
+        List.of(
+            new RunHeader(order.id(), 2, List.of(ONE, ONE), good.row(), good.keys()),
+            new RunHeader(order.id(), 2, good.sources(), -1, good.keys()),
+            new RunHeader(order.id(), 2, good.sources(), good.row(), good.keys().subList(0, 2)))) {
+      assertDeclines(ONE, new Deal(wrong), "reshare:header");
+    }
+    assertDeclines(THREE, new Deal(good), "reshare:header");
+    assertDeclines(ONE, new Deal(earlier.run.header()), "reshare:epoch");
+    assertDeclines(ONE, new Invite(order.id().sha256(), 3), "reshare:order");
+    assertDeclines(ONE, new Invite(order.id(), Integer.MAX_VALUE), "reshare:header");
+    assertThat(disk(ONE).log).doesNotContain("node-reshare-dealt");
+
+    Dealt dealt = run.deal().get(0);
+
+    RunHeader other = Run.header(order, 2, List.of(ONE, THREE), good.keys());
+    assertDeclines(ONE, new Deal(other), "reshare:epoch");
+    assertDeclines(TWO, dealt, "message:type");
+    assertDeclines(TWO, run.run.deliver(dealt, THREE), "reshare:signature");
+    assertDeclines(
+        TWO, new Deliver(other, dealt.dealing(), dealt.ciphertexts().get(1)), "reshare:signature");
+    assertDeclines(TWO, new Confirm(good, List.of()), "reshare:trial");
+  }
+
+  @Test
+  void aDisarmedDeviceDoesNotDealAndErasesItsEncryptionKey() {
+    TestRun run = begin(1);
+    shut = Optional.of(Gate.ALWAYS.shut(ONE));
+    assertDeclines(ONE, new Deal(run.run.header()), "guard:disarmed");
+    shut = Optional.empty();
+
+    assertDeclines(ONE, run.run.deliver(run.deal().get(0), ONE), "reshare:epoch");
+  }
+
+  @Test
+  void keepsEveryCandidateUpToALimitUntilTheOrderEnds() throws Exception {
+    PublicRecord candidate = begin(1).finish().shared();
+    OrderJournal one = disk(ONE).journals().get(0);
+    int most = OrderJournal.MAX_CANDIDATES;
+    List<Acknowledged> full = Collections.nCopies(most, one.candidates().get(0));
+    disk(ONE)
+        .write(new OrderJournal(1, one.order(), MAIN, one.base(), true, most, List.of(), full));
+    clean(ONE);
+    assertDeclines(ONE, new Invite(one.order(), most + 1), "reshare:full");
+    assertThat(disk(ONE).shares).containsKey(candidate.keyId());
+
+    people.take(ring, RingChange.of(ring).cancelReshare(MAIN));
+    clean(ONE);
+
+    assertThat(disk(ONE).shares).hasSize(2).doesNotContainKey(candidate.keyId());
+    assertThat(disk(ONE).journals()).isEmpty();
+  }
+
+  @Test
+  void aPlainKeyIsAcknowledgedOnlyAfterItsTrialSignatures() {
+    String key = addPlainKey();
+    TestRun run = new TestRun(ring, order(key), 1, ALL, this::ask);
+    List<Trial> trials = TestRun.trials(run.deliver(run.deal()));
+    Trial first = trials.get(0);
+    Octets copied = trials.get(1).answer();
+    Trial wrong =
+        new Trial(
+            first.device(),
+            copied,
+            identity(first.device()).apply(run.run.trial(first.device(), copied)));
+    RunHeader header = run.run.header();
+    assertDeclines(ONE, new Confirm(header, trials.subList(0, 2)), "reshare:trial");
+    assertDeclines(
+        ONE, new Confirm(header, List.of(wrong, trials.get(1), trials.get(2))), "reshare:trial");
+    assertThat(disk(ONE).shares).hasSize(1);
+
+    Commit commit = run.finish();
+    commit(commit);
+
+    assertThat(KeyEpochs.epoch(ring.key(key).orElseThrow())).isEqualTo(1);
+    assertHoldsOnly(ONE, key, commit.shared());
+    assertThat(disk(ONE).shares.values()).extracting(KeyShare::family).containsOnly(Family.PLAIN);
+  }
+
+  /** Imports a test card's RSA key, and orders its refresh. */
+  private String addPlainKey() {
+    List<String> agents =
+        ALL.stream().flatMap(name -> ring.agentsOf(name).stream()).map(Ring.Agent::name).toList();
+    RSAPrivateCrtKey rsa =
+        agents.stream()
+            .map(agent -> (RSAPrivateCrtKey) MADE.card(agent).getPrivate())
+            .filter(one -> !one.getPrimeP().testBit(1))
+            .findFirst()
+            .orElseThrow();
+    BigInteger none = BigInteger.ZERO;
+    ImportedKey imported =
+        ImportedKey.of(
+            new RSAPrivateCrtKeySpec(
+                rsa.getModulus(),
+                rsa.getPublicExponent(),
+                rsa.getPrivateExponent(),
+                rsa.getPrimeP(),
+                rsa.getPrimeQ(),
+                none,
+                none,
+                none));
+    Dealing dealing =
+        new Dealer(Bench.ENGINE, new SecureRandom())
+            .deal(imported, new Threshold(2, 3), Set.of(Family.PLAIN));
+    PublicRecord sharing = dealing.record(Family.PLAIN);
+    KeyRecord like = ring.key(MAIN).orElseThrow().record();
+    KeyRecord record =
+        new KeyRecord(
+            KeyRecord.VERSION,
+            "old",
+            1,
+            like.purpose(),
+            2,
+            Map.of("plain", sharing.keyId().toString()),
+            Map.of("parallel", List.of(Bench.PKCS1.label())),
+            like.devices(),
+            like.quorums(),
+            false,
+            true);
+    people.take(
+        ring,
+        RingChange.of(ring)
+            .addKey(
+                record,
+                List.of(PublicRecordEntry.of(sharing)),
+                new FurtherKey(record, dealing).receipts(MADE),
+                agents,
+                MADE.identity(TestRing.REQUESTER)));
+    people.take(ring, RingChange.of(ring).refresh(record.name()));
+    install(record.name(), dealing);
+    return record.name();
+  }
+}
