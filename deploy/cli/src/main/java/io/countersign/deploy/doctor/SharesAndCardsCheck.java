@@ -12,6 +12,7 @@ import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.ShareFileException;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
@@ -46,13 +47,25 @@ final class SharesAndCardsCheck {
 
   private static Diagnosis shares(String name, NodeConfig.DevicePart device, Ring ring) {
     List<String> held = new ArrayList<>();
+    List<String> missed = new ArrayList<>();
     try (Passphrase passphrase = Secrets.passphrase(device.passphraseFile())) {
       for (Ring.KeySet key : ring.keysOf(name)) {
         for (PublicRecord record : key.families().values()) {
+          if (KeyEpochs.absent(ring, key.name()).contains(name)
+              && !ShareVault.has(device.shares(), key.name(), record)) {
+            missed.add(key.name());
+            continue;
+          }
           ShareVault.vaultKey(device.shares(), key.name(), record, passphrase, Engines.best())
               .close();
           held.add(key.name() + "/" + record.family().label());
         }
+      }
+      if (!missed.isEmpty()) {
+        return Diagnosis.of(
+            "shares",
+            Verdict.NOTE,
+            "it missed the last resharing of %s, and is catching up: keep it running".formatted(missed));
       }
       return Diagnosis.good("shares", held + " open with their passphrase");
     } catch (NoSuchFileException e) {
