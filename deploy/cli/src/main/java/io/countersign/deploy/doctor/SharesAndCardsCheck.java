@@ -65,7 +65,8 @@ final class SharesAndCardsCheck {
         return Diagnosis.of(
             "shares",
             Verdict.NOTE,
-            "it missed the last resharing of %s, and is catching up: keep it running".formatted(missed));
+            "it missed the last resharing of %s, and is catching up: keep it running"
+                .formatted(missed));
       }
       return Diagnosis.good("shares", held + " open with their passphrase");
     } catch (NoSuchFileException e) {
