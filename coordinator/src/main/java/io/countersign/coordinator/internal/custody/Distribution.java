@@ -46,7 +46,7 @@ final class Distribution {
   private final Participants devices;
   private final RunHeader header;
   private final Run run;
-  private final Questions questions = new Questions();
+  private final Questions questions = new Questions(Questions.WORK);
 
   /** The targets that still take part. */
   private final List<String> targets;

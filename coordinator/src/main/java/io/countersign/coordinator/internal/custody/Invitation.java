@@ -29,7 +29,7 @@ final class Invitation {
   private final Participants devices;
   private final int epoch;
   private final Instant since;
-  private final Questions questions = new Questions();
+  private final Questions questions = new Questions(Questions.WORK);
   private final Map<String, Source> shares = new HashMap<>();
   private final Map<String, SignedKey> keys = new HashMap<>();
   private final Map<String, String> refusals = new HashMap<>();

@@ -10,12 +10,22 @@ import java.util.function.Supplier;
 
 /** Sends a question at once, and again at growing intervals for as long as it is asked. */
 final class Questions {
-  private static final Duration STEP = Duration.ofSeconds(2);
-  private static final int MOST_STEPS = 3;
+  /** The first interval for a question that a device must work on. */
+  static final Duration WORK = Duration.ofSeconds(2);
 
-  private record Asked(Instant next, int steps) {}
+  private static final Duration LONGEST = Duration.ofSeconds(6);
+
+  private record Asked(Instant next, Duration interval) {}
 
   private final Map<List<String>, Asked> asked = new HashMap<>();
+  private final Duration step;
+
+  /**
+   * @param step the first interval, and the amount by which each later one grows
+   */
+  Questions(Duration step) {
+    this.step = step;
+  }
 
   /**
    * Sends the message if it is due and the device is up.
@@ -26,8 +36,9 @@ final class Questions {
     List<String> key = List.of(device, topic);
     Asked before = asked.get(key);
     if (turn.isUp(device) && (before == null || !turn.now().isBefore(before.next()))) {
-      int steps = before == null ? 1 : Math.min(before.steps() + 1, MOST_STEPS);
-      asked.put(key, new Asked(turn.now().plus(STEP.multipliedBy(steps)), steps));
+      Duration longer = before == null ? step : before.interval().plus(step);
+      Duration interval = longer.compareTo(LONGEST) < 0 ? longer : LONGEST;
+      asked.put(key, new Asked(turn.now().plus(interval), interval));
       turn.effect(new CustodyEffect.Send(device, message.get().wire()));
     }
   }

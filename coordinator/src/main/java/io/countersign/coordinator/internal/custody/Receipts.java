@@ -26,6 +26,9 @@ final class Receipts {
   /** Time for which a leaving device can put off its revocation by giving no receipt. */
   static final Duration PATIENCE = Duration.ofMinutes(1);
 
+  /** Short, because a device declines while it is still replacing its shares in memory. */
+  private static final Duration FIRST_REPEAT = Duration.ofMillis(250);
+
   /** By key and device, the last ended epoch in which the device was a holder. */
   private final Map<String, Map<String, Integer>> held = new TreeMap<>();
 
@@ -35,7 +38,7 @@ final class Receipts {
   /** By leaving device, the time at which it was first seen without a key. */
   private final Map<String, Instant> keyless = new TreeMap<>();
 
-  private Questions questions = new Questions();
+  private Questions questions = new Questions(FIRST_REPEAT);
   private Octets record = Octets.EMPTY;
 
   /** Follows the ring's record. */
@@ -45,7 +48,7 @@ final class Receipts {
       return;
     }
     record = ring.hash();
-    questions = new Questions();
+    questions = new Questions(FIRST_REPEAT);
     held.clear();
     for (Ring.KeySet key : keys(ring)) {
       Map<String, Integer> last = new TreeMap<>();
