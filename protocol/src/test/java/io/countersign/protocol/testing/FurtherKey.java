@@ -9,11 +9,15 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.ImportedKey;
 import io.countersign.protocol.thresholdrsa.InsecureTestPrimes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.Threshold;
+import java.math.BigInteger;
 import java.security.SecureRandom;
+import java.security.interfaces.RSAPrivateCrtKey;
+import java.security.spec.RSAPrivateCrtKeySpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +40,42 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
                 InsecureTestPrimes.third(),
                 new Threshold(like.threshold(), like.devices().size()),
                 Set.of(Family.ADD));
+    return of(like, name, purpose, dealing, Family.ADD);
+  }
+
+  /**
+   * Returns an imported key of family {@code plain}: that of a card whose primes allow no other.
+   */
+  public static FurtherKey plain(TestRing made, String name) {
+    KeyRecord like = made.ring().key(TestRing.MAIN).orElseThrow().record();
+    RSAPrivateCrtKey rsa =
+        made.ring().record().agents().stream()
+            .map(agent -> (RSAPrivateCrtKey) made.card(agent.name()).getPrivate())
+            .filter(one -> !one.getPrimeP().testBit(1) || !one.getPrimeQ().testBit(1))
+            .findFirst()
+            .orElseThrow();
+    BigInteger none = BigInteger.ZERO;
+    var spec =
+        new RSAPrivateCrtKeySpec(
+            rsa.getModulus(),
+            rsa.getPublicExponent(),
+            rsa.getPrivateExponent(),
+            rsa.getPrimeP(),
+            rsa.getPrimeQ(),
+            none,
+            none,
+            none);
+    Dealing dealing =
+        new Dealer(Engines.best(), new SecureRandom())
+            .deal(
+                ImportedKey.of(spec),
+                new Threshold(like.threshold(), like.devices().size()),
+                Set.of(Family.PLAIN));
+    return of(like, name, like.purpose(), dealing, Family.PLAIN);
+  }
+
+  private static FurtherKey of(
+      KeyRecord like, String name, String purpose, Dealing dealing, Family family) {
     KeyRecord record =
         new KeyRecord(
             KeyRecord.VERSION,
@@ -43,17 +83,17 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
             1,
             purpose,
             like.threshold(),
-            Map.of(Family.ADD.label(), dealing.record(Family.ADD).keyId().toString()),
+            Map.of(family.label(), dealing.record(family).keyId().toString()),
             Map.of("parallel", like.algorithms().getOrDefault("parallel", List.of())),
             like.devices(),
             like.quorums(),
             false,
-            false);
+            family == Family.PLAIN);
     return new FurtherKey(record, dealing);
   }
 
   public PublicRecord shared() {
-    return dealing.record(Family.ADD);
+    return dealing.record(record.imported() ? Family.PLAIN : Family.ADD);
   }
 
   /** Returns the change that adds the key. */
