@@ -2,6 +2,7 @@ package io.countersign.protocol.internal.unlock;
 
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Threshold;
@@ -47,7 +48,7 @@ public record Keepers(int need, List<Keeper> cards) {
         .filter(holder -> holder.device().equals(device))
         .findFirst()
         .map(holder -> of(ring, holder.quorum(), holder.approvers()))
-        .orElseGet(() -> new Keepers(1, List.of()));
+        .orElseGet(() -> new Keepers(KeyRecord.MIN_QUORUM, List.of()));
   }
 
   private static Keepers of(Ring ring, int need, List<String> names) {
@@ -74,7 +75,7 @@ public record Keepers(int need, List<Keeper> cards) {
       return Optional.of(
           "it has %d approvers, and a lock takes at most %d".formatted(cards.size(), MOST));
     }
-    if (need < 1 || cards.size() < need) {
+    if (need < KeyRecord.MIN_QUORUM || cards.size() < need) {
       return Optional.of(
           "its quorum is %d, and %d of its approvers have an enrolled card: enrol more"
               .formatted(need, cards.size()));
@@ -86,13 +87,12 @@ public record Keepers(int need, List<Keeper> cards) {
     return cards.stream().map(Keeper::name).toList();
   }
 
-  /** Returns the sharing's threshold. A quorum of 1 uses 2-of-2, and every card holds both. */
   Threshold threshold() {
-    return need == 1 ? new Threshold(2, 2) : new Threshold(need, cards.size());
+    return new Threshold(need, cards.size());
   }
 
-  /** Returns the indices of a card's shares, from 1. */
-  List<Integer> indices(String name) {
-    return need == 1 ? List.of(1, 2) : List.of(names().indexOf(name) + 1);
+  /** Returns the index of a card's share, from 1; 0 if it has none. */
+  int index(String name) {
+    return names().indexOf(name) + 1;
   }
 }

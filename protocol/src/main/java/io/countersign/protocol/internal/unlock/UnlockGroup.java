@@ -99,16 +99,13 @@ public record UnlockGroup(
 
   private SealedBox seal(Dealing dealing, Keepers.Keeper card) {
     PublicRecord record = dealing.record(Family.ADD);
-    List<Integer> indices = keepers.indices(card.name());
-    ByteBuffer plain =
-        ByteBuffer.allocate(indices.size() * record.phf().size() * record.modulusOctets());
+    DealtShare share = dealing.share(Family.ADD, keepers.index(card.name()));
+    ByteBuffer plain = ByteBuffer.allocate(share.size() * record.modulusOctets());
     try {
-      for (int index : indices) {
-        for (int row = 0; row < record.phf().size(); row++) {
-          byte[] secret = dealing.share(Family.ADD, index).octets(row);
-          plain.put(secret);
-          Arrays.fill(secret, (byte) 0);
-        }
+      for (int row = 0; row < share.size(); row++) {
+        byte[] secret = share.octets(row);
+        plain.put(secret);
+        Arrays.fill(secret, (byte) 0);
       }
       return SealedBox.seal(card.agreement(), context(record, card.name()), plain.array());
     } finally {
@@ -116,19 +113,14 @@ public record UnlockGroup(
     }
   }
 
-  /**
-   * Decrypts a card's shares.
-   *
-   * @return one share per index of the card; the caller closes them
-   */
-  List<DealtShare> open(PublicRecord record, String name, AgreementKey card) {
-    int position = keepers.names().indexOf(name);
-    List<Integer> indices = keepers.indices(name);
-    int length = indices.size() * record.phf().size() * record.modulusOctets();
+  /** Decrypts a card's share, which the caller closes. */
+  DealtShare open(PublicRecord record, String name, AgreementKey card) {
+    int index = keepers.index(name);
+    int length = record.phf().size() * record.modulusOctets();
     byte[] bytes =
-        Optional.of(position)
-            .filter(found -> found >= 0)
-            .flatMap(found -> shares.get(found).open(card, context(record, name)))
+        Optional.of(index)
+            .filter(found -> found > 0)
+            .flatMap(found -> shares.get(found - 1).open(card, context(record, name)))
             .filter(opened -> opened.length == length)
             .orElseThrow(
                 () ->
@@ -138,17 +130,13 @@ public record UnlockGroup(
                             .formatted(
                                 name, device, keepers.need(), String.join(", ", keepers.names()))));
     ByteBuffer plain = ByteBuffer.wrap(bytes);
-    List<DealtShare> opened = new ArrayList<>();
-    for (int index : indices) {
-      List<byte[]> rows = new ArrayList<>();
-      for (int row = 0; row < record.phf().size(); row++) {
-        rows.add(new byte[record.modulusOctets()]);
-        plain.get(rows.get(row));
-      }
-      opened.add(DealtShare.received(record, index, rows));
+    List<byte[]> rows = new ArrayList<>();
+    for (int row = 0; row < record.phf().size(); row++) {
+      rows.add(new byte[record.modulusOctets()]);
+      plain.get(rows.get(row));
     }
     Arrays.fill(bytes, (byte) 0);
-    return opened;
+    return DealtShare.received(record, index, rows);
   }
 
   /** Binds a card's share to its device and key, so that no other device can offer it. */

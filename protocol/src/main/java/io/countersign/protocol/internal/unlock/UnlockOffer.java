@@ -154,20 +154,14 @@ public final class UnlockOffer {
    */
   public UnlockAnswer answer(Octets request, String agent, AgreementKey card) {
     byte[] context = context(request, agent);
-    List<CapsuleOpening.Part> parts = new ArrayList<>();
-    List<DealtShare> shares = payload.group().open(record, agent, card);
-    try {
-      for (DealtShare dealt : shares) {
-        try (KeyShare share = dealt.load(engine)) {
-          parts.addAll(opening.parts(share, Octets.of(context)));
-        }
-      }
+    List<CapsuleOpening.Part> parts;
+    try (DealtShare dealt = payload.group().open(record, agent, card);
+        KeyShare share = dealt.load(engine)) {
+      parts = opening.parts(share, Octets.of(context));
     } catch (CheckFailed failed) {
       throw new EvidenceException(CHECK, "the card's share does not match it: " + failed.check());
-    } finally {
-      shares.forEach(DealtShare::close);
     }
-    ByteBuffer plain = ByteBuffer.allocate(length(agent));
+    ByteBuffer plain = ByteBuffer.allocate(answerBytes());
     parts.forEach(part -> plain.put(part.y().asBuffer()).put(part.proof().asBuffer()));
     byte[] recipient = payload.recipient().toByteArray();
     try (AgreementKey fresh = card.ephemeral();
@@ -188,13 +182,10 @@ public final class UnlockOffer {
    */
   public void verify(Octets request, UnlockAnswer answer, AgreementKey recipient) {
     Octets context = Octets.of(context(request, answer.agent()));
-    parts(request, answer, recipient)
-        .forEach(
-            (holder, rows) -> {
-              for (int row = 0; row < rows.size(); row++) {
-                opening.verify(holder, row, context, rows.get(row));
-              }
-            });
+    List<CapsuleOpening.Part> rows = parts(request, answer, recipient);
+    for (int row = 0; row < rows.size(); row++) {
+      opening.verify(keepers().index(answer.agent()), row, context, rows.get(row));
+    }
   }
 
   /**
@@ -207,7 +198,9 @@ public final class UnlockOffer {
     Map<Integer, List<CapsuleOpening.Part>> parts = new TreeMap<>();
     answers.stream()
         .limit(keepers().need())
-        .forEach(answer -> parts.putAll(parts(request, answer, recipient)));
+        .forEach(
+            answer ->
+                parts.put(keepers().index(answer.agent()), parts(request, answer, recipient)));
     if (parts.size() < record.threshold().t()) {
       throw new CheckFailed("capsule:root", "need the answers of " + keepers().need() + " cards");
     }
@@ -215,31 +208,26 @@ public final class UnlockOffer {
     return opening.root(parts.values().stream().map(rows -> rows.get(row)).toList());
   }
 
-  /** Decrypts an answer, and returns its contributions by holder and row. */
-  private Map<Integer, List<CapsuleOpening.Part>> parts(
+  /** Decrypts an answer, and returns its contributions by row. */
+  private List<CapsuleOpening.Part> parts(
       Octets request, UnlockAnswer answer, AgreementKey recipient) {
     byte[] bytes =
         keepers().cards().stream()
             .filter(card -> card.name().equals(answer.agent()))
             .findFirst()
             .flatMap(card -> decrypt(request, answer, card, recipient))
-            .filter(opened -> opened.length == length(answer.agent()))
+            .filter(opened -> opened.length == answerBytes())
             .orElseThrow(
                 () ->
                     new CheckFailed("unlock:answer", "that card did not make it for this request"));
     ByteBuffer plain = ByteBuffer.wrap(bytes);
-    Map<Integer, List<CapsuleOpening.Part>> parts = new TreeMap<>();
-    for (int holder : keepers().indices(answer.agent())) {
-      List<CapsuleOpening.Part> rows = new ArrayList<>();
-      for (int row = 0; row < record.phf().size(); row++) {
-        rows.add(
-            new CapsuleOpening.Part(
-                take(plain, record.modulusOctets()), take(plain, proofBytes())));
-      }
-      parts.put(holder, rows);
+    List<CapsuleOpening.Part> rows = new ArrayList<>();
+    while (plain.hasRemaining()) {
+      rows.add(
+          new CapsuleOpening.Part(take(plain, record.modulusOctets()), take(plain, proofBytes())));
     }
     Arrays.fill(bytes, (byte) 0);
-    return parts;
+    return rows;
   }
 
   private Optional<byte[]> decrypt(
@@ -265,9 +253,8 @@ public final class UnlockOffer {
         + ProofOfCorrectness.responseOctets(record.shareBits());
   }
 
-  private int length(String agent) {
-    int parts = keepers().indices(agent).size() * record.phf().size();
-    return parts * (record.modulusOctets() + proofBytes());
+  private int answerBytes() {
+    return record.phf().size() * (record.modulusOctets() + proofBytes());
   }
 
   /** The offer's id covers device, group, counter, capsule and recipient. */
