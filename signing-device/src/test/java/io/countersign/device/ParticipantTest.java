@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.device.internal.reshare.OrderJournal;
 import io.countersign.device.internal.reshare.Participant;
 import io.countersign.protocol.evidence.KeyEpochs;
-import io.countersign.protocol.evidence.KeyRecord;
-import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.AutomaticRecord.Commit;
@@ -33,21 +31,15 @@ import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
-import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.Family;
-import io.countersign.protocol.thresholdrsa.ImportedKey;
 import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.ReshareDealing;
 import io.countersign.protocol.thresholdrsa.SecretList;
-import io.countersign.protocol.thresholdrsa.Threshold;
 import io.countersign.protocol.wire.Refusal;
-import java.math.BigInteger;
 import java.security.SecureRandom;
-import java.security.interfaces.RSAPrivateCrtKey;
-import java.security.spec.RSAPrivateCrtKeySpec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,7 +48,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -365,53 +356,10 @@ class ParticipantTest {
   private String addPlainKey() {
     List<String> agents =
         ALL.stream().flatMap(name -> ring.agentsOf(name).stream()).map(Ring.Agent::name).toList();
-    RSAPrivateCrtKey rsa =
-        agents.stream()
-            .map(agent -> (RSAPrivateCrtKey) MADE.card(agent).getPrivate())
-            .filter(one -> !one.getPrimeP().testBit(1))
-            .findFirst()
-            .orElseThrow();
-    BigInteger none = BigInteger.ZERO;
-    ImportedKey imported =
-        ImportedKey.of(
-            new RSAPrivateCrtKeySpec(
-                rsa.getModulus(),
-                rsa.getPublicExponent(),
-                rsa.getPrivateExponent(),
-                rsa.getPrimeP(),
-                rsa.getPrimeQ(),
-                none,
-                none,
-                none));
-    Dealing dealing =
-        new Dealer(Bench.ENGINE, new SecureRandom())
-            .deal(imported, new Threshold(2, 3), Set.of(Family.PLAIN));
-    PublicRecord sharing = dealing.record(Family.PLAIN);
-    KeyRecord like = ring.key(MAIN).orElseThrow().record();
-    KeyRecord record =
-        new KeyRecord(
-            KeyRecord.VERSION,
-            "old",
-            1,
-            like.purpose(),
-            2,
-            Map.of("plain", sharing.keyId().toString()),
-            Map.of("parallel", List.of(Bench.PKCS1.label())),
-            like.devices(),
-            like.quorums(),
-            false,
-            true);
-    people.take(
-        ring,
-        RingChange.of(ring)
-            .addKey(
-                record,
-                List.of(PublicRecordEntry.of(sharing)),
-                new FurtherKey(record, dealing).receipts(MADE),
-                agents,
-                MADE.identity(TestRing.REQUESTER)));
-    people.take(ring, RingChange.of(ring).refresh(record.name()));
-    install(record.name(), dealing);
-    return record.name();
+    FurtherKey key = FurtherKey.plain(MADE, "old");
+    people.take(ring, key.addedTo(MADE, ring, agents, MADE.identity(TestRing.REQUESTER)));
+    people.take(ring, RingChange.of(ring).refresh("old"));
+    install("old", key.dealing());
+    return "old";
   }
 }
