@@ -177,6 +177,9 @@ class ParticipantTest {
 
   @Test
   void aCrashAtAnyWriteLeavesExactlyOneWorkingEpoch() throws Exception {
+    // Two targets need only one row, which keeps the many runs short.
+    people.take(
+        ring, RingChange.of(ring).reshare(MAIN, 2, order(MAIN).target().devices().subList(0, 2)));
     Ring ordered = ring.snapshot();
     int crashes = 0;
     for (int at = 1; at <= 40 && crashes == at - 1; at++) {
