@@ -2,6 +2,9 @@ package io.countersign.device;
 
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.P256KeyPair;
+import io.countersign.protocol.engine.SessionKey;
+import io.countersign.protocol.engine.ShareFileException;
+import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import io.countersign.protocol.internal.unlock.CapsuleKey;
@@ -17,6 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The content of {@code KEY.lock}, which replaces the share files of a locked key. The agents'
@@ -26,6 +30,7 @@ import java.util.function.Predicate;
  * @param local random bytes that enter the capsule's key
  * @param lockKey SubjectPublicKeyInfo of the lock key, P-256; it changes with every capsule
  * @param blob the private lock key, encrypted under the capsule's key
+ * @param sample a share file with zeros for its ciphertext, to check the passphrase; may be empty
  * @param files share files by name, each encrypted to the lock key
  */
 @ReadsUpTo(LockFile.VERSION)
@@ -37,6 +42,7 @@ record LockFile(
     Octets local,
     Octets lockKey,
     Octets blob,
+    Octets sample,
     Map<String, SealedBox> files) {
   static final int VERSION = 1;
 
@@ -63,6 +69,7 @@ record LockFile(
           Octets.of(local),
           Octets.of(pair.spki()),
           key.seal(pem),
+          Octets.EMPTY,
           Map.of());
     } finally {
       Arrays.fill(pem, (byte) 0);
@@ -78,14 +85,25 @@ record LockFile(
   LockFile with(Map<String, byte[]> added) {
     Map<String, SealedBox> all = new HashMap<>(files);
     added.forEach((name, file) -> all.put(name, SealedBox.seal(lockKey, context(name), file)));
-    return new LockFile(v, group, counter, capsule, local, lockKey, blob, all);
+    Octets header = added.values().stream().flatMap(LockFile::blank).findFirst().orElse(sample);
+    return new LockFile(v, group, counter, capsule, local, lockKey, blob, header, all);
+  }
+
+  private static Stream<Octets> blank(byte[] file) {
+    try {
+      int secret = (ShareSealing.labelOf(file).bits() + 7) / 8 + SessionKey.TAG_OCTETS;
+      byte[] header = Arrays.copyOf(file, file.length - secret);
+      return Stream.of(Octets.of(Arrays.copyOf(header, file.length)));
+    } catch (ShareFileException damaged) {
+      return Stream.empty();
+    }
   }
 
   /** Returns a copy without the share files whose names match. */
   LockFile without(Predicate<String> names) {
     Map<String, SealedBox> kept = new HashMap<>(files);
     kept.keySet().removeIf(names);
-    return new LockFile(v, group, counter, capsule, local, lockKey, blob, kept);
+    return new LockFile(v, group, counter, capsule, local, lockKey, blob, sample, kept);
   }
 
   /** Decrypts the lock key with the capsule's secret, which it wipes. The caller closes the key. */

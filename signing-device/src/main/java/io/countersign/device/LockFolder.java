@@ -2,8 +2,10 @@ package io.countersign.device;
 
 import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -52,6 +55,21 @@ final class LockFolder {
       throw new IOException(path(key) + " is too large for a lock file");
     }
     return LockFile.read(Files.readAllBytes(path(key)));
+  }
+
+  /** Returns the {@link LockFile#sample} of any readable lock. */
+  Optional<byte[]> sample() throws IOException {
+    for (String key : keys()) {
+      try {
+        Octets sample = read(key).sample();
+        if (sample.length() > 0) {
+          return Optional.of(sample.toByteArray());
+        }
+      } catch (EvidenceException | NoSuchFileException unreadable) {
+        // The key's state reports it.
+      }
+    }
+    return Optional.empty();
   }
 
   /** Replaces a key's lock file atomically, and then overwrites the former content. */

@@ -104,7 +104,7 @@ final class ShareFiles {
         return Optional.of(Files.readAllBytes(file));
       }
     }
-    return Optional.empty();
+    return new LockFolder(folder).sample();
   }
 
   /** Lists the files with a matching name, in order. A missing directory has none. */

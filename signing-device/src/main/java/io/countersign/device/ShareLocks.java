@@ -305,6 +305,9 @@ final class ShareLocks {
   }
 
   private void settle(String key, Map<String, byte[]> added) {
+    if (setup.ring().policy().custody().isLocked(key)) {
+      setup.vault().unstage(key); // The key may have been locked during a resharing.
+    }
     try {
       if (whileArmed(() -> read(key))) {
         Optional<UnlockGroup> next = isWanted(key) ? groups.next(key, lock(key)) : Optional.empty();

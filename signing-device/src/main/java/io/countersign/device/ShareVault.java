@@ -345,6 +345,13 @@ public final class ShareVault implements AutoCloseable {
     exclusively(() -> eraseStaged(held -> held.record().keyId().equals(keyId)));
   }
 
+  /** Erases a key's candidate from memory, if one is loaded. */
+  void unstage(String key) {
+    if (staged.containsKey(key)) {
+      exclusively(() -> eraseStaged(held -> held.key().equals(key)));
+    }
+  }
+
   private void eraseStaged(Predicate<Held> which) {
     for (Held held : List.copyOf(staged.values())) {
       if (which.test(held)) {

@@ -55,6 +55,9 @@ final class VaultOpener {
           openKey(key, key.indexOf(device).orElseThrow());
         }
       }
+      if (keys.isEmpty()) {
+        checkPassphrase();
+      }
       ring.retiredKeys().forEach(this::destroy);
       done = true;
       return new ShareVault(engine, opened, wanted, problems);
@@ -63,6 +66,18 @@ final class VaultOpener {
       if (!done) {
         opened.forEach(held -> held.share().close());
       }
+    }
+  }
+
+  /** Finds a wrong passphrase now, and not at the next unlock, if all shares are locked. */
+  private void checkPassphrase() {
+    if (ring.keysOf(device).stream().noneMatch(key -> files.isLocked(key.name()))) {
+      return;
+    }
+    try {
+      files.any().ifPresent(file -> keys.add(ShareSealing.vaultOf(file, passphrase, engine)));
+    } catch (IOException | ShareFileException.Damaged | ShareFileException.NotReadable e) {
+      problems.add("the passphrase could not be checked: " + e.getMessage());
     }
   }
 

@@ -9,6 +9,8 @@ import static io.countersign.protocol.testing.TestRing.MAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.engine.Passphrase;
+import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Jws;
@@ -38,6 +40,7 @@ import io.countersign.protocol.wire.Refusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -68,9 +71,12 @@ class LockedSharesTest {
         ShareVault.open(folder, Bench.RING, SELF, LockedDevice.PASSPHRASE, Bench.ENGINE)) {
       assertThat(stolen.ready()).isNotEmpty().allMatch(label -> label.startsWith("swa/"));
     }
-    assertThat(new LockFolder(folder).read(MAIN).files().values())
+    LockFile lock = new LockFolder(folder).read(MAIN);
+    String ciphertext = HexFormat.of().formatHex(sealed, sealed.length - 64, sealed.length);
+    assertThat(lock.files().values())
         .isNotEmpty()
-        .noneMatch(box -> box.sealed().hex().contains(Octets.of(sealed).hex().substring(0, 64)));
+        .noneMatch(box -> box.sealed().hex().contains(ciphertext));
+    assertThat(lock.sample().hex()).endsWith("00".repeat(256));
     assertThat(device.locks.ready()).contains("main/add", "main/mult");
     assertThat(device.vault.problems()).isEmpty();
   }
@@ -316,6 +322,23 @@ class LockedSharesTest {
     assertThat(device.state().problem()).contains("lock file cannot be used");
     assertThat(refusal(device, TestAttempt.parallel(1, 1, 2, 3)).check()).isEqualTo("share");
     assertThat(folder.resolve("main.lock")).hasContent("{\"v\":1,");
+  }
+
+  @Test
+  void aWrongPassphraseIsFoundWithoutAnyShareFile() throws IOException {
+    LockedDevice device = new LockedDevice(folder, MAIN, REQUEST);
+    for (String name : device.files()) {
+      if (name.endsWith(".share")) {
+        Files.delete(folder.resolve(name));
+      }
+    }
+
+    try (Passphrase wrong = Passphrase.of(new byte[] {'x'})) {
+      assertThatThrownBy(() -> ShareVault.open(folder, device.ring, SELF, wrong, Bench.ENGINE))
+          .isInstanceOf(ShareFileException.WrongPassphrase.class);
+      assertThatThrownBy(() -> ShareVault.sealingKey(folder, wrong, Bench.ENGINE))
+          .isInstanceOf(ShareFileException.WrongPassphrase.class);
+    }
   }
 
   private static Prepare prepare(LockedDevice device, TestAttempt attempt) {
