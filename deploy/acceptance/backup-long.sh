@@ -7,9 +7,9 @@
 export SOFTHSM2_CONF=$work/softhsm.conf COUNTERSIGN_PKCS11_MODULE=/usr/lib/softhsm/libsofthsm2.so
 mkdir tokens
 echo "directories.tokendir = $work/tokens" >"$SOFTHSM2_CONF"
-softhsm2-util --init-token --free --label ben --so-pin 12345678 --pin 'the PIN of ben' >/dev/null
-new_card ada
-new_card ben pkcs11:token=ben
+softhsm2-util --init-token --free --label south --so-pin 12345678 --pin 'the PIN of south' >/dev/null
+new_card north
+new_card south pkcs11:token=south
 new_card spare
 
 says 0 . "$countersign" up --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --wait 300
@@ -34,7 +34,7 @@ says 0 'restored amber' "${takeover[@]}"
 [ ! -e "$staged" ] || fail "the remains of the killed restore are still there"
 say "the standby took over, without the file that held the passphrase"
 
-says 0 'cobalt is in' "$countersign" backup --all --custodians ada.enrol,ben.enrol --accept-enrolments -o usb --format json
+says 0 'cobalt is in' "$countersign" backup --all --custodians north.enrol,south.enrol --accept-enrolments -o usb --format json
 fingerprint=$(grep -o '[0-9a-f]\{64\}$' said)
 mv usb/cobalt-*.backup cobalt.backup
 says 0 . "$countersign" admin revoke cobalt --yes
@@ -50,11 +50,11 @@ says 3 'cobalt is revoked' "$countersign" restore cobalt.backup usb/* --fingerpr
 says 4 'its words' "$countersign" restore usb/* --fingerprint "$fingerprint"
 words=$(sed -n 's/.*its words: //p' said)
 release=("$countersign" backup release restore.request --home elsewhere)
-says 3 'other words' "${release[@]}" --card ada.card --pin-file ada.pin --words "babab $words"
+says 3 'other words' "${release[@]}" --card north.card --pin-file north.pin --words "babab $words"
 says 3 'not a custodian' "${release[@]}" --card spare.card --pin-file spare.pin --words "$words"
-says 0 ada.piece "${release[@]}" --card ada.card --pin-file ada.pin --words "$words"
-says 0 ben.piece "${release[@]}" --card pkcs11:token=ben --pin-file ben.pin --words "$words"
-says 4 'restore confirm' "$countersign" restore usb/* --fingerprint "$fingerprint" --piece ada.piece --piece ben.piece
+says 0 north.piece "${release[@]}" --card north.card --pin-file north.pin --words "$words"
+says 0 south.piece "${release[@]}" --card pkcs11:token=south --pin-file south.pin --words "$words"
+says 4 'restore confirm' "$countersign" restore usb/* --fingerprint "$fingerprint" --piece north.piece --piece south.piece
 says 0 . "$countersign" up --wait 300
 echo after >after
 "$countersign" sign after --wait 5 >said 2>&1 && fail "restored devices signed before a record listed them"
