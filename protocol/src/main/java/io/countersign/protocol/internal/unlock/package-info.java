@@ -5,7 +5,8 @@
  *   <li>{@link Keepers}: the cards that the record entrusts with one device's share of one key.
  *   <li>{@link UnlockGroup}: the device's group key, dealt to those cards.
  *   <li>{@link UnlockOffer}: the device's signed invitation to open its current capsule.
- *   <li>{@link UnlockAnswer}: one card's sealed contribution, for one request.
+ *   <li>{@link UnlockAnswer}: one card's sealed contribution, for one request; an {@link
+ *       AddressedAnswer} adds its device.
  *   <li>{@link UnlockDocument}: the content of a request that only unlocks.
  *   <li>{@link SealedBox} and {@link CapsuleKey}: encryption to a P-256 key, and under a capsule.
  * </ul>
