@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Three people with their own cards, one of them in SoftHSM2, approve a release; the requester alone gets nothing. Then one leaves,
-# one joins, and one forgets a PIN and gets a new card. No file of the ring is edited.
+# one joins, and one forgets a PIN and gets a new card. Last, the admin key's shares, which their cards lock, are refreshed.
+# No file of the ring is edited.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
 cd "$work"
@@ -109,5 +110,27 @@ says 0 '' "$countersign" sign patch.txt --wait 120
 verified patch.txt
 says 0 'ada (person)' "$countersign" verify release.txt release.txt.sig --evidence release.txt.evidence
 says 0 'revoke approver cy' at dee admin history
-expect 0 "$countersign" down >/dev/null 2>&1
 say "ada's new card and dee approved the next release, and the first one's evidence still verifies"
+
+# The admin key of a ring of people has unlock = request, and main has unlock = file.
+id=$(ask admin refresh swa)
+says 0 'also unlocks the share of key swa' at ada approve "$id" --yes
+restarts=()
+for device in amber basalt; do
+  {
+    expect 0 "$countersign" node kill $device
+    cp -a "$nodes/$device" "copy-of-$device"
+    expect 0 "$countersign" node start $device
+  } >/dev/null 2>&1 &
+  restarts+=($!)
+done
+for one in "${restarts[@]}"; do expect 0 wait "$one"; done
+opened=$(ring_java io.countersign.deploy.doctor.CopiedDevice copy-of-amber/node.conf)
+[ "$opened" = main ] || fail "the copy of amber yields the shares of '$opened', want only main"
+say "a copy of a stopped device, with its passphrase, yields its share of main and none of swa"
+names_ada() { "$countersign" status | has_line 'ada must approve again, to unlock amber, basalt'; }
+until_true 60 names_ada
+for person in bo ada; do says 0 '' at $person approve "$id" --yes; done
+says 0 'key swa is in epoch' "$countersign" admin refresh swa --wait 120
+expect 0 "$countersign" down >/dev/null 2>&1
+say "a restart voided ada's answers and status named ada; that one request then refreshed swa"

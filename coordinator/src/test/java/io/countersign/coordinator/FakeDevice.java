@@ -89,6 +89,9 @@ public final class FakeDevice {
     if (message instanceof DeviceProtocol.Reshare m) {
       return holder.answer(ReshareMessage.of(m)).wire();
     }
+    if (message instanceof DeviceProtocol.AskLocks) {
+      return new DeviceProtocol.Locks(List.of());
+    }
     if (message instanceof DeviceProtocol.Veto m) {
       return new DeviceProtocol.Vetoed(m.request(), name);
     }

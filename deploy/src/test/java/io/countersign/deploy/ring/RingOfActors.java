@@ -230,6 +230,8 @@ final class RingOfActors {
         || message instanceof AgentProtocol.AgentProbe
         || message instanceof DeviceProtocol.Heads
         || message instanceof DeviceProtocol.HeadTold
+        || message instanceof DeviceProtocol.AskLocks
+        || message instanceof DeviceProtocol.Locks
         || message instanceof AgentProtocol.AgentHeads
         || message instanceof AgentProtocol.AgentHeadTold) {
       return deliver(carried);

@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.health;
 
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
@@ -19,18 +20,10 @@ import java.util.TreeMap;
  * The devices' latest reports of their locked shares, with their offers, which cards verify.
  * Immutable.
  *
- * @param devices by device name
+ * @param devices by device and key
  */
-public record LockReports(Map<String, Report> devices) {
+public record LockReports(Map<String, Map<String, LockState>> devices) {
   public static final LockReports NONE = new LockReports(Map.of());
-
-  /**
-   * One device's report.
-   *
-   * @param record the coordinator's record when the report arrived
-   * @param keys by key name
-   */
-  record Report(long record, Map<String, LockState> keys) {}
 
   /** Returns the state of a share. */
   public Optional<LockState> of(String device, String key) {
@@ -38,8 +31,7 @@ public record LockReports(Map<String, Report> devices) {
   }
 
   private Map<String, LockState> keys(String device) {
-    Report report = devices.get(device);
-    return report == null ? Map.of() : report.keys();
+    return devices.getOrDefault(device, Map.of());
   }
 
   /**
@@ -49,7 +41,9 @@ public record LockReports(Map<String, Report> devices) {
   public Optional<DeviceProtocol.AskLocks> question(String device, Ring ring) {
     Custody custody = ring.policy().custody();
     boolean locks = custody.keys().stream().anyMatch(key -> custody.isLocked(key.name()));
-    if (!locks && keys(device).isEmpty()) {
+    boolean unknown =
+        ring.formatVersion() >= AccessPolicy.RECORD_VERSION && !devices.containsKey(device);
+    if (!locks && !unknown && keys(device).isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -65,7 +59,7 @@ public record LockReports(Map<String, Report> devices) {
             lock ->
                 ring.key(lock.key()).isPresent() && lock.offer().length() <= UnlockOffer.MAX_CHARS)
         .forEach(lock -> keys.put(lock.key(), completed(device, lock)));
-    return new LockReports(With.entry(devices, device, new Report(ring.sequence(), keys)));
+    return new LockReports(With.entry(devices, device, keys));
   }
 
   /** Fills in an offer that the device left out. Without it, the next question asks for it. */

@@ -47,9 +47,14 @@ final class SharesAndCardsCheck {
 
   private static Diagnosis shares(String name, NodeConfig.DevicePart device, Ring ring) {
     List<String> held = new ArrayList<>();
+    List<String> locked = new ArrayList<>();
     List<String> missed = new ArrayList<>();
     try (Passphrase passphrase = Secrets.passphrase(device.passphraseFile())) {
       for (Ring.KeySet key : ring.keysOf(name)) {
+        if (ShareVault.isLocked(device.shares(), key.name())) {
+          locked.add(key.name());
+          continue;
+        }
         for (PublicRecord record : key.families().values()) {
           if (KeyEpochs.absent(ring, key.name()).contains(name)
               && !ShareVault.has(device.shares(), key.name(), record)) {
@@ -68,7 +73,13 @@ final class SharesAndCardsCheck {
             "it missed the last resharing of %s, and is catching up: keep it running"
                 .formatted(missed));
       }
-      return Diagnosis.good("shares", held + " open with their passphrase");
+      return Diagnosis.good(
+          "shares",
+          held
+              + " open with their passphrase"
+              + (locked.isEmpty()
+                  ? ""
+                  : "; " + locked + " are locked by approvers, and not checked"));
     } catch (NoSuchFileException e) {
       return Diagnosis.wrong(
           "shares", e.getFile() + " is missing: restore it from the device's backup");

@@ -6,6 +6,7 @@ import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -175,7 +176,8 @@ public final class LocalPlan {
     for (AccessPolicy.Person person : people) {
       policy = policy.with(person);
     }
-    return PlanAccess.of(policy);
+    return PlanAccess.of(
+        policy.custody(custody -> custody.withUnlock(RingRecord.SWA, Custody.Storage.REQUEST)));
   }
 
   private List<String> operators() {

@@ -23,6 +23,8 @@ final class Network {
           DeviceProtocol.DeviceState.class,
           DeviceProtocol.Heads.class,
           DeviceProtocol.HeadTold.class,
+          DeviceProtocol.AskLocks.class,
+          DeviceProtocol.Locks.class,
           AgentProtocol.AgentProbe.class,
           AgentProtocol.AgentState.class,
           AgentProtocol.AgentHeads.class,

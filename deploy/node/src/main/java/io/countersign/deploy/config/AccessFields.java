@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.Bound;
 import io.countersign.protocol.evidence.internal.LimitTerms;
+import io.countersign.protocol.internal.unlock.Keepers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -329,10 +330,24 @@ final class AccessFields {
             makers.stream().map(AccessFields::manufacturer).toList(),
             classes,
             limits);
+    if (peopleCanLockAdminKey(agents)) {
+      unlockModes.putIfAbsent(RingRecord.SWA, Custody.Storage.REQUEST);
+    }
     for (Map.Entry<String, String> mode : unlockModes.entrySet()) {
       policy = policy.custody(custody -> custody.withUnlock(mode.getKey(), mode.getValue()));
     }
     return new PlanAccess(policy, administrator, temporary.toSeconds());
+  }
+
+  /** Returns true if only people approve for the admin key, and nothing rules out a lock. */
+  private boolean peopleCanLockAdminKey(List<Plan.Agent> agents) {
+    List<Plan.Agent> admins =
+        agents.stream().filter(agent -> agent.keys().contains(RingRecord.SWA)).toList();
+    return classes.isEmpty()
+        && !admins.isEmpty()
+        && admins.stream().allMatch(agent -> agent.node().isEmpty())
+        && admins.stream().collect(Collectors.groupingBy(Plan.Agent::device)).values().stream()
+            .allMatch(at -> at.size() <= Keepers.MOST);
   }
 
   /** Returns true if the key's approvers differ from the admin key's. */

@@ -20,7 +20,7 @@ final class UnlockReview {
               "Each keeps its share open until it stops or disarms. Signing still needs approvals.");
       case Custody.Storage.REQUEST ->
           page.note(
-              "Each opens its share only to finish the resharing that is due, for at most an hour.");
+              "Each opens its share only for a pending resharing or changed cards, for at most an hour.");
       default -> page.note("Each then stores its share under its passphrase, as the record says.");
     }
     if (!document.order().isEmpty()) {

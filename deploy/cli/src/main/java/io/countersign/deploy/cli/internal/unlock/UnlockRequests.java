@@ -42,13 +42,15 @@ public final class UnlockRequests {
    * order. It does not wait.
    *
    * @return the open request; empty if no share is locked
-   * @throws CommandFailure if the key opens only for single requests, and no resharing is pending
+   * @throws CommandFailure if the key opens only for single requests, and neither a resharing nor a
+   *     change of cards is pending
    */
   public static Optional<RequestView> file(Session session, String name)
       throws IOException, InterruptedException {
     Ring ring = session.ring();
     Ring.KeySet key = session.key(name);
-    String order = order(ring, name);
+    LocksView locks = session.api().locks();
+    String order = order(ring, name, locks);
     String title =
         "unlock-" + name + (order.isEmpty() ? "" : "-for-order-" + order.substring(0, 8));
     Optional<RequestView> open =
@@ -60,7 +62,7 @@ public final class UnlockRequests {
                         && view.name().equals(title)
                         && view.devices().down().isEmpty())
             .findFirst();
-    List<String> devices = locked(session.api().locks(), name);
+    List<String> devices = locked(locks, name);
     if (open.isPresent() || devices.isEmpty()) {
       return open;
     }
@@ -88,7 +90,7 @@ public final class UnlockRequests {
   }
 
   /** Returns the id of the resharing that a key opens for. The admin key commits every order. */
-  private static String order(Ring ring, String key) {
+  private static String order(Ring ring, String key, LocksView locks) {
     Custody custody = ring.policy().custody();
     if (!custody.unlock(key).equals(Custody.Storage.REQUEST)) {
       return "";
@@ -98,7 +100,10 @@ public final class UnlockRequests {
         ReshareOrder.pending(ring, Instant.now()).stream()
             .filter(order -> admin || order.name().equals(key))
             .toList();
-    if (orders.isEmpty() && (!admin || custody.leaving().isEmpty())) {
+    boolean outdated =
+        locks.shares().stream()
+            .anyMatch(share -> share.key().equals(key) && !share.problem().isEmpty());
+    if (orders.isEmpty() && !outdated && (!admin || custody.leaving().isEmpty())) {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "key %s has unlock = request and no pending resharing, so there is nothing to unlock: the approvals of each request open its shares"
