@@ -165,7 +165,7 @@ record TokenLocation(TokenUri uri) implements CardLocation {
     }
   }
 
-  private Cryptoki.Token token() {
+  Cryptoki.Token token() {
     if (!Files.isRegularFile(uri.library())) {
       throw new CardException("PKCS#11 library " + uri.library() + " is missing: check the path");
     }

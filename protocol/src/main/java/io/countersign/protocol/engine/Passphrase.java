@@ -3,6 +3,7 @@ package io.countersign.protocol.engine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,27 @@ public final class Passphrase implements AutoCloseable {
     return copy;
   }
 
+  /**
+   * Lets a source write the passphrase to the start of a direct buffer.
+   *
+   * @param source returns the length
+   */
+  public static Passphrase filled(ToIntFunction<ByteBuffer> source) {
+    Passphrase passphrase = new Passphrase(SecretFile.MAX_LINE_BYTES);
+    try {
+      passphrase.length = source.applyAsInt(passphrase.bytes);
+      return passphrase;
+    } catch (RuntimeException e) {
+      passphrase.close();
+      throw e;
+    }
+  }
+
+  /** Returns true if it has no bytes. */
+  public boolean isEmpty() {
+    return length == 0;
+  }
+
   int length() {
     return length;
   }
@@ -64,8 +86,8 @@ public final class Passphrase implements AutoCloseable {
     return secure.address();
   }
 
-  /** Returns a copy on the heap, for engines without native memory; the caller wipes it. */
-  byte[] copy() {
+  /** Returns a copy on the heap; the caller wipes it. */
+  public byte[] copy() {
     byte[] copy = new byte[length];
     bytes.get(0, copy);
     return copy;

@@ -28,6 +28,8 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Runs a device's ceremony tasks. It blocks, so call it off the core's thread, one task at a time.
@@ -74,8 +76,23 @@ public final class SeatWorker {
    * @param shares the directory for its {@link ShareVault} files; its parent must exist, and it
    *     must not until the device stores its shares
    * @param passphrase a file whose first line is the share passphrase
+   * @param source gives the passphrase instead of that file
    */
-  public record Places(String name, Path secrets, Path shares, Path passphrase) {}
+  public record Places(
+      String name,
+      Path secrets,
+      Path shares,
+      Path passphrase,
+      Optional<Supplier<Passphrase>> source) {
+    /** Creates the places of a device whose passphrase is in the file. */
+    public Places(String name, Path secrets, Path shares, Path passphrase) {
+      this(name, secrets, shares, passphrase, Optional.empty());
+    }
+
+    Passphrase openPassphrase() throws IOException {
+      return source.isPresent() ? source.get().get() : Passphrase.read(passphrase);
+    }
+  }
 
   public SeatWorker(
       Plan plan, Places places, SecretArithmetic engine, SecureRandom random, PrimeSource primes) {
@@ -153,7 +170,7 @@ public final class SeatWorker {
     PublicRecord swa = deal.swa();
     int index = plan.swa().indexOf(places.name()).orElseThrow();
     List<CeremonyMessage.Part> parts = new ArrayList<>();
-    try (Passphrase passphrase = Passphrase.read(places.passphrase());
+    try (Passphrase passphrase = places.openPassphrase();
         VaultKey vault =
             ShareVault.vaultKey(places.shares(), RingRecord.SWA, swa, passphrase, engine);
         KeyShare share =

@@ -66,7 +66,7 @@ final class ShareReceiver {
    * @throws IOException on an I/O error, or if the directory holds other shares
    */
   CeremonyMessage take() throws IOException {
-    try (Passphrase passphrase = Passphrase.read(places.passphrase())) {
+    try (Passphrase passphrase = places.openPassphrase()) {
       if (!Files.exists(places.shares())) {
         write(passphrase);
       }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
@@ -213,10 +214,16 @@ public record CeremonyFolder(RingFolder ring) {
   /** Returns the paths of a device's secrets during the ceremony. */
   SeatWorker.Places places(Plan plan, String device) throws IOException {
     Path party = making(device);
-    Path passphrase =
-        plan.addsKeys()
-            ? ExistingDevice.device(ExistingDevice.config(this, device)).passphraseFile()
-            : party.resolve("keys").resolve("shares.passphrase");
+    if (plan.addsKeys()) {
+      NodeConfig.DevicePart existing = ExistingDevice.device(ExistingDevice.config(this, device));
+      return new SeatWorker.Places(
+          device,
+          secrets(device),
+          party.resolve(SHARES),
+          existing.passphraseFile(),
+          Optional.of(existing.passphrase()::open));
+    }
+    Path passphrase = party.resolve("keys").resolve("shares.passphrase");
     return new SeatWorker.Places(device, secrets(device), party.resolve(SHARES), passphrase);
   }
 

@@ -9,7 +9,6 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.deploy.tls.Secrets;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.ShareFileException;
@@ -100,7 +99,7 @@ final class InstalledRing implements AutoCloseable {
     }
     Ring.KeySet any = held.get(0);
     PublicRecord first = any.families().values().iterator().next();
-    try (Passphrase passphrase = Secrets.passphrase(files.passphraseFile());
+    try (Passphrase passphrase = files.passphrase().open();
         VaultKey vault =
             ShareVault.vaultKey(files.shares(), any.name(), first, passphrase, engine)) {
       for (Ring.KeySet key : held) {

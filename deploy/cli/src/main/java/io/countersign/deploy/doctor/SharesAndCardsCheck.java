@@ -6,7 +6,6 @@ import io.countersign.agent.internal.CardLocation;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.doctor.internal.ExpiryWarnings;
-import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Engines;
@@ -17,10 +16,13 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Checks that a device's passphrase opens its share files, or that the PINs of an agents' node open
@@ -37,7 +39,9 @@ final class SharesAndCardsCheck {
    */
   static List<Diagnosis> of(NodeConfig config, Ring ring, Instant soon) {
     if (config.part() instanceof NodeConfig.DevicePart device) {
-      return List.of(shares(config.node(), device, ring));
+      return Stream.concat(
+              Stream.of(shares(config.node(), device, ring)), beside(config, device, ring).stream())
+          .toList();
     }
     if (config.part() instanceof NodeConfig.AgentsPart agents) {
       return agents.cards().stream().map(files -> card(files, ring, soon)).toList();
@@ -45,11 +49,41 @@ final class SharesAndCardsCheck {
     return List.of();
   }
 
+  /** Warns if a copy of the device's directory gives a share. */
+  private static Optional<Diagnosis> beside(
+      NodeConfig config, NodeConfig.DevicePart device, Ring ring) {
+    List<String> keys =
+        ring.keysOf(config.node()).stream()
+            .map(Ring.KeySet::name)
+            .filter(key -> !ring.policy().custody().isLocked(key))
+            .toList();
+    Path folder = device.shares().toAbsolutePath().resolveSibling("");
+    return device
+        .passphrase()
+        .plainFile()
+        .filter(file -> !keys.isEmpty() && file.toAbsolutePath().startsWith(folder))
+        .map(
+            file ->
+                Diagnosis.of(
+                    "passphrase",
+                    Verdict.NOTE,
+                    "lies beside the shares of %s, so a copy of the device's directory gives them away:"
+                            .formatted(String.join(", ", keys))
+                        + " fine for a trial ring; otherwise run countersign node move-passphrase"));
+  }
+
   private static Diagnosis shares(String name, NodeConfig.DevicePart device, Ring ring) {
+    if (!device.passphrase().isReachable()) {
+      return Diagnosis.of(
+          "shares",
+          Verdict.NOTE,
+          "not checked, because only the device's unit has the credential %s: run countersign rehearse"
+              .formatted(device.passphrase().credential()));
+    }
     List<String> held = new ArrayList<>();
     List<String> locked = new ArrayList<>();
     List<String> missed = new ArrayList<>();
-    try (Passphrase passphrase = Secrets.passphrase(device.passphraseFile())) {
+    try (Passphrase passphrase = device.passphrase().open()) {
       for (Ring.KeySet key : ring.keysOf(name)) {
         if (ShareVault.isLocked(device.shares(), key.name())) {
           locked.add(key.name());

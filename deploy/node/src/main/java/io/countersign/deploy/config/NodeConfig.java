@@ -126,7 +126,7 @@ public record NodeConfig(
    * The settings of a signing device.
    *
    * @param shares directory of its share files
-   * @param passphraseFile holds the passphrase of the shares
+   * @param passphrase the place of the shares' passphrase
    * @param engine {@code auto}, {@code openssl}, {@code conscrypt} or {@code java}
    * @param split true if its message server is a separate node, which connects to {@link
    *     NodeConfig#listen}
@@ -135,12 +135,28 @@ public record NodeConfig(
    */
   public record DevicePart(
       Path shares,
-      Path passphraseFile,
+      PassphraseSource passphrase,
       String engine,
       boolean split,
       LockOutPolicy lockOut,
       Optional<GuardPart> guard)
-      implements Part {}
+      implements Part {
+    /** Creates the settings of a device whose passphrase is in a file. */
+    public DevicePart(
+        Path shares,
+        Path passphraseFile,
+        String engine,
+        boolean split,
+        LockOutPolicy lockOut,
+        Optional<GuardPart> guard) {
+      this(shares, PassphraseSource.ofFile(passphraseFile), engine, split, lockOut, guard);
+    }
+
+    /** Returns the passphrase's file, or the empty path if a credential or token holds it. */
+    public Path passphraseFile() {
+      return passphrase.plainFile().orElse(Path.of(""));
+    }
+  }
 
   /**
    * The local settings of a device's guard. The required heartbeat sources and the silence limits

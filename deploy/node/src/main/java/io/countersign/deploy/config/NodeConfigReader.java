@@ -182,7 +182,7 @@ public final class NodeConfigReader {
         Part part =
             new DevicePart(
                 device.path("shares"),
-                device.path("passphrase-file"),
+                PassphraseSource.read(device, problems),
                 device.oneOf("engine", "auto", List.of("auto", "openssl", "conscrypt", "java")),
                 device.oneOf("split", "off", List.of("on", "off")).equals("on"),
                 lockOut(device, problems),
@@ -337,10 +337,20 @@ public final class NodeConfigReader {
       if (device.guard().isPresent()) {
         problems.writableFolder("guard directory", device.guard().get().folder());
         problems.itself("agreement key", config.agreement());
-        problems.itself("passphrase of the shares", device.passphraseFile());
+        device
+            .passphrase()
+            .plainFile()
+            .ifPresent(file -> problems.itself("passphrase of the shares", file));
       }
       problems.privateFolder("share directory", device.shares());
-      problems.secret("passphrase of the shares", device.passphraseFile());
+      PassphraseSource source = device.passphrase();
+      if (source
+          .credential()
+          .isEmpty()) { // systemd protects a credential, and only its unit has it.
+        problems.secret(
+            source.token().isEmpty() ? "passphrase of the shares" : "PIN of the token",
+            source.file());
+      }
     } else if (config.part() instanceof AgentsPart agents) {
       for (CardFiles card : agents.cards()) {
         problems.secret("card of " + card.agent(), card.card());

@@ -2,13 +2,16 @@ package io.countersign.deploy.node;
 
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.guard.Destruction;
+import io.countersign.deploy.tls.TlsException;
 import io.countersign.device.GuardRecords;
+import io.countersign.device.GuardSetup;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.SecretFile;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,12 +21,24 @@ final class DeviceErasure {
 
   private DeviceErasure() {}
 
-  static Destruction of(
+  /** A credential is out of the device's reach, and opens nothing once the shares are gone. */
+  static GuardSetup.Destruction of(
       NodeConfig config, NodeConfig.DevicePart device, NodeConfig.GuardPart guard) {
-    return new Destruction(
-        guard.folder().resolve(NodeConfig.GuardPart.ERASED),
-        device.shares(),
-        List.of(device.passphraseFile(), config.agreement()));
+    Destruction files =
+        new Destruction(
+            guard.folder().resolve(NodeConfig.GuardPart.ERASED),
+            device.shares(),
+            Stream.concat(device.passphrase().plainFile().stream(), Stream.of(config.agreement()))
+                .toList());
+    return () -> {
+      List<String> onlyRemoved = files.run();
+      try {
+        device.passphrase().destroyOnToken();
+      } catch (TlsException e) {
+        LOG.error("the passphrase is still on its token; delete it by hand: {}", e.getMessage());
+      }
+      return onlyRemoved;
+    };
   }
 
   /**

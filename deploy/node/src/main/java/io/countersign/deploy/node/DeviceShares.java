@@ -1,7 +1,6 @@
 package io.countersign.deploy.node;
 
 import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.tls.Secrets;
 import io.countersign.device.ShareSource;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Passphrase;
@@ -15,7 +14,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Opens a device's share directory with the passphrase from its passphrase file.
+ * Opens a device's share directory with its passphrase.
  *
  * @param name the device's name
  */
@@ -23,7 +22,7 @@ record DeviceShares(NodeConfig.DevicePart device, Ring ring, String name, Secret
     implements ShareSource {
   @Override
   public ShareVault open() {
-    try (Passphrase passphrase = Secrets.passphrase(device.passphraseFile())) {
+    try (Passphrase passphrase = device.passphrase().open()) {
       return ShareVault.open(device.shares(), ring, name, passphrase, engine);
     }
   }
@@ -35,14 +34,14 @@ record DeviceShares(NodeConfig.DevicePart device, Ring ring, String name, Secret
 
   @Override
   public VaultKey sealingKey() throws IOException {
-    try (Passphrase passphrase = Secrets.passphrase(device.passphraseFile())) {
+    try (Passphrase passphrase = device.passphrase().open()) {
       return ShareVault.sealingKey(device.shares(), passphrase, engine);
     }
   }
 
   @Override
   public VaultKey vaultKey(byte[] file) {
-    try (Passphrase passphrase = Secrets.passphrase(device.passphraseFile())) {
+    try (Passphrase passphrase = device.passphrase().open()) {
       return ShareSealing.vaultOf(file, passphrase, engine);
     }
   }

@@ -8,6 +8,7 @@ import com.sun.jna.NativeLong;
 import com.sun.jna.Pointer;
 import com.sun.jna.ptr.NativeLongByReference;
 import com.sun.jna.ptr.PointerByReference;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.ProviderException;
@@ -15,13 +16,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The PKCS#11 calls that SunPKCS11 does not offer: listing tokens, reading certificates without a
- * login, and changing a PIN. A failure is a {@link ProviderException} whose message is the return
- * code. A module stays loaded and initialized, because SunPKCS11 shares it. Requires the Unix
- * layout of structures.
+ * login, changing a PIN, and private data objects. A failure is a {@link ProviderException} whose
+ * message is the return code. A module stays loaded and initialized, because SunPKCS11 shares it.
+ * Requires the Unix layout of structures.
  */
 public final class Cryptoki {
   private static final int WORD = Native.POINTER_SIZE;
@@ -32,9 +36,13 @@ public final class Cryptoki {
   private static final long CKF_SERIAL_SESSION = 4;
   private static final long CKU_USER = 1;
   private static final long CKA_CLASS = 0;
+  private static final long CKA_TOKEN = 1;
+  private static final long CKA_PRIVATE = 2;
   private static final long CKA_LABEL = 3;
   private static final long CKA_VALUE = 0x11;
+
   private static final long CKO_CERTIFICATE = 1;
+  private static final long CKR_ALREADY_LOGGED_IN = 0x100;
   private static final long CKR_ALREADY_INITIALIZED = 0x191;
   private static final Map<Long, String> CODES =
       Map.of(
@@ -58,6 +66,8 @@ public final class Cryptoki {
     OPEN_SESSION(12),
     CLOSE_SESSION(13),
     LOGIN(18),
+    CREATE_OBJECT(20),
+    DESTROY_OBJECT(22),
     GET_ATTRIBUTE_VALUE(24),
     FIND_OBJECTS_INIT(26),
     FIND_OBJECTS(27),
@@ -176,6 +186,130 @@ public final class Cryptoki {
     }
   }
 
+  /**
+   * Reads a private data object straight into a direct buffer.
+   *
+   * @return its length; 0 if there is no such object
+   */
+  public int readData(Token token, byte[] pin, String label, ByteBuffer into) {
+    return withData(
+        token,
+        pin,
+        label,
+        0,
+        (session, object) -> {
+          if (object.isEmpty()) {
+            return 0;
+          }
+          try (Memory template = new Memory(3L * WORD)) {
+            put(template, 0, CKA_VALUE, Native.getDirectBufferPointer(into), into.capacity());
+            require(call(Call.GET_ATTRIBUTE_VALUE, session, object.get(), template, word(1)));
+            return template.getNativeLong(2L * WORD).intValue();
+          }
+        });
+  }
+
+  /** Creates a private data object. Returns false, and changes nothing, if the label is in use. */
+  public boolean addData(Token token, byte[] pin, String label, byte[] value) {
+    return withData(
+        token,
+        pin,
+        label,
+        CKF_RW_SESSION,
+        (session, object) -> {
+          if (object.isEmpty()) {
+            withTemplate(
+                label,
+                Optional.of(value),
+                (template, count) ->
+                    require(
+                        call(
+                            Call.CREATE_OBJECT,
+                            session,
+                            template,
+                            count,
+                            new NativeLongByReference())));
+          }
+          return object.isEmpty();
+        });
+  }
+
+  /** Deletes a private data object. Returns false if there is none. */
+  public boolean destroyData(Token token, byte[] pin, String label) {
+    return withData(
+        token,
+        pin,
+        label,
+        CKF_RW_SESSION,
+        (session, object) -> {
+          object.ifPresent(one -> require(call(Call.DESTROY_OBJECT, session, one)));
+          return object.isPresent();
+        });
+  }
+
+  /** Logs in and finds a data object. Closing the last session ends the login. */
+  private synchronized <T> T withData(
+      Token token,
+      byte[] pin,
+      String label,
+      long flags,
+      BiFunction<NativeLong, Optional<NativeLong>, T> action) {
+    NativeLong session = open(token, CKF_SERIAL_SESSION | flags);
+    try {
+      long login = call(Call.LOGIN, session, word(CKU_USER), pin, word(pin.length));
+      require(login == CKR_ALREADY_LOGGED_IN ? 0 : login);
+      withTemplate(
+          label,
+          Optional.empty(),
+          (template, count) -> require(call(Call.FIND_OBJECTS_INIT, session, template, count)));
+      NativeLongByReference object = new NativeLongByReference();
+      NativeLongByReference found = new NativeLongByReference();
+      require(call(Call.FIND_OBJECTS, session, object, word(1), found));
+      require(call(Call.FIND_OBJECTS_FINAL, session));
+      return action.apply(
+          session,
+          found.getValue().longValue() == 0 ? Optional.empty() : Optional.of(object.getValue()));
+    } finally {
+      call(Call.CLOSE_SESSION, session);
+    }
+  }
+
+  /** Lends the attributes of a private data object, and their number. */
+  private static void withTemplate(
+      String label, Optional<byte[]> value, BiConsumer<Memory, NativeLong> use) {
+    Map<Long, byte[]> attributes = new HashMap<>();
+    attributes.put(CKA_CLASS, new byte[WORD]); // CKO_DATA is 0.
+    attributes.put(CKA_TOKEN, new byte[] {1});
+    attributes.put(CKA_PRIVATE, new byte[] {1});
+    attributes.put(CKA_LABEL, label.getBytes(StandardCharsets.UTF_8));
+    value.ifPresent(bytes -> attributes.put(CKA_VALUE, bytes));
+    try (Memory template = new Memory(3L * WORD * attributes.size());
+        Memory values =
+            new Memory(
+                attributes.values().stream().mapToLong(bytes -> bytes.length + WORD).sum())) {
+      try {
+        int index = 0;
+        long offset = 0;
+        for (Map.Entry<Long, byte[]> attribute : attributes.entrySet()) {
+          byte[] bytes = attribute.getValue();
+          values.write(offset, bytes, 0, bytes.length);
+          put(template, index++, attribute.getKey(), values.share(offset), bytes.length);
+          offset += (long) (bytes.length / WORD + 1) * WORD;
+        }
+        use.accept(template, word(index));
+      } finally {
+        values.clear();
+      }
+    }
+  }
+
+  private static void put(Memory template, int index, long type, Pointer value, long length) {
+    long start = 3L * WORD * index;
+    template.setNativeLong(start, word(type));
+    template.setPointer(start + WORD, value);
+    template.setNativeLong(start + 2L * WORD, word(length));
+  }
+
   private NativeLong open(Token token, long flags) {
     NativeLongByReference session = new NativeLongByReference();
     require(call(Call.OPEN_SESSION, word(token.slot()), word(flags), null, null, session));
@@ -194,9 +328,7 @@ public final class Cryptoki {
 
   private static Memory attribute(long type, Memory value) {
     Memory attribute = new Memory(3L * WORD);
-    attribute.setNativeLong(0, word(type));
-    attribute.setPointer(WORD, value);
-    attribute.setNativeLong(2L * WORD, word(value.size()));
+    put(attribute, 0, type, value, value.size());
     return attribute;
   }
 

@@ -44,7 +44,7 @@ public final class Moves {
     if (part instanceof NodeConfig.DevicePart device) {
       return new NodeConfig.DevicePart(
           device.shares(),
-          device.passphraseFile(),
+          device.passphrase(),
           device.engine(),
           device.split(),
           device.lockOut(),

@@ -11,8 +11,8 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.PassphraseSource;
 import io.countersign.deploy.config.internal.TextFile;
-import io.countersign.deploy.tls.Secrets;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -115,7 +115,9 @@ final class PartyContent {
       add("device.guard.folder", "guard", part.guard().get().folder());
     }
     // A second file with the passphrase would outlive an erasure.
-    remove(part.passphraseFile());
+    if (part.passphrase().credential().isEmpty()) {
+      remove(part.passphrase().file());
+    }
     files.remove(PASSPHRASE);
     settings.put("device.passphrase-file", PASSPHRASE);
   }
@@ -124,7 +126,7 @@ final class PartyContent {
    * Returns the value of the shares' passphrase, because its source may be lost with the machine.
    */
   private static byte[] passphrase(NodeConfig.DevicePart device) {
-    return Secrets.octets(device.passphraseFile());
+    return device.passphrase().bytes();
   }
 
   private void requireInside(Path file) throws IOException {
@@ -216,6 +218,12 @@ final class PartyContent {
     String text = new String(TextFile.bytes(conf, MAX_CONFIG_BYTES), StandardCharsets.UTF_8);
     Config before = ConfigFactory.parseString(text);
     ConfigDocument document = ConfigDocumentFactory.parseString(text);
+    for (String source : PassphraseSource.SETTINGS) {
+      String path = "device." + source;
+      if (before.hasPath(path) && !settings.containsKey(path)) {
+        document = document.withoutPath(path); // The backup brings the passphrase as a file.
+      }
+    }
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       if (!before.hasPath(setting.getKey())
           || !before.getString(setting.getKey()).equals(setting.getValue())) {

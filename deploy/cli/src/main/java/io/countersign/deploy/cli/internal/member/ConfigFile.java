@@ -39,6 +39,10 @@ final class ConfigFile {
     document = document.withValueText(path, value);
   }
 
+  void remove(String path) {
+    document = document.withoutPath(path);
+  }
+
   /** Sets a list whose elements are given as HOCON. */
   void set(String path, List<String> elements) {
     set(path, elements.stream().collect(Collectors.joining(",\n  ", "[\n  ", "\n]")));
