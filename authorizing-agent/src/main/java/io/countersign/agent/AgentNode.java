@@ -1,5 +1,7 @@
 package io.countersign.agent;
 
+import static io.countersign.protocol.internal.rehearsal.Answer.FAILED;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -15,6 +17,7 @@ import io.countersign.protocol.internal.node.ContentReceiver;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.internal.node.NoticeLog;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
@@ -40,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +75,9 @@ public final class AgentNode {
 
   /** The answers that cards are computing, each as request id and agent. */
   private final Set<List<Object>> answering = new HashSet<>();
+
+  /** True while a card answers a rehearsal. One at a time leaves the pool to approvals. */
+  private final AtomicBoolean rehearsing = new AtomicBoolean();
 
   private HeadWitness heads;
 
@@ -238,6 +245,9 @@ public final class AgentNode {
       if (opened.message() instanceof AgentProtocol.AskAnswer ask) {
         return onAskAnswer(opened.from(), ask);
       }
+      if (opened.message() instanceof AgentProtocol.RehearseCard ask) {
+        return onRehearse(opened.from(), ask.question());
+      }
       if (opened.message() instanceof AgentProtocol.AgentProbe probe) {
         return send(opened.from(), state(probe.id()));
       }
@@ -301,6 +311,37 @@ public final class AgentNode {
         log.submit(List.of(entry)),
         (written, failure) ->
             failure == null ? new Answer(done.to(), reply) : new LogLost(failure));
+    return Behaviors.same();
+  }
+
+  /** Sends a card's proof once the log says that it was given (I7). */
+  private Behavior<Message> onRehearse(String from, Question question) {
+    Optional<ApproverCard> card =
+        hosted.stream()
+            .map(HostedAgent::card)
+            .filter(one -> one.name().equals(question.party()))
+            .findFirst();
+    if (card.isEmpty() || !question.wellFormed() || !rehearsing.compareAndSet(false, true)) {
+      return Behaviors.same();
+    }
+    LogEntry entry =
+        LogEntry.of(
+            "node-rehearsed", question.challenge().hex(), Map.of("agent", question.party()));
+    context.pipeToSelf(
+        signers
+            .run(() -> CardAnswers.rehearse(setup.ring(), card.get(), question))
+            .exceptionally(
+                failure ->
+                    question.unproved(
+                        FAILED,
+                        String.valueOf(
+                            Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
+            .thenCompose(answer -> log.submit(List.of(entry)).thenApply(written -> answer))
+            .whenComplete((answer, failure) -> rehearsing.set(false)),
+        (answer, failure) ->
+            failure == null
+                ? new Answer(from, new AgentProtocol.CardRehearsed(answer))
+                : new LogLost(Objects.requireNonNullElse(failure.getCause(), failure)));
     return Behaviors.same();
   }
 

@@ -6,6 +6,9 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.CardProof;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
@@ -15,6 +18,7 @@ import java.security.KeyFactory;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.time.Instant;
+import java.util.Optional;
 
 /** The rules by which a card, a person's or a machine's, answers a device's unlock offer. */
 final class CardAnswers {
@@ -40,11 +44,7 @@ final class CardAnswers {
           CHECK, "this request may not open a share of key " + request.key());
     }
     UnlockOffer verified = UnlockOffer.verified(offer, ring, device, request.key());
-    return card.agreement()
-        .map(
-            key ->
-                AgreementKey.onCard(
-                    key.publicKey().getEncoded(), peer -> key.sharedSecret(publicKey(peer))))
+    return agreement(card)
         .filter(key -> verified.asks(card.name(), key))
         .map(key -> verified.answer(signed.id(), card.name(), key))
         .orElseThrow(
@@ -72,6 +72,22 @@ final class CardAnswers {
       throw new EvidenceException(CHECK, card.name() + " has not approved this request");
     }
     return answer(ring, card, signed, device.name(), ask.offer());
+  }
+
+  /** Proves a card's keys in a rehearsal. */
+  static Answer rehearse(Ring ring, ApproverCard card, Question question) {
+    if (!question.party().equals(card.name())) {
+      return question.unproved(Answer.FAILED, "the question is for another card");
+    }
+    return CardProof.answer(ring, question, card::sign, agreement(card));
+  }
+
+  private static Optional<AgreementKey> agreement(ApproverCard card) {
+    return card.agreement()
+        .map(
+            key ->
+                AgreementKey.onCard(
+                    key.publicKey().getEncoded(), peer -> key.sharedSecret(publicKey(peer))));
   }
 
   private static ECPublicKey publicKey(byte[] spki) {

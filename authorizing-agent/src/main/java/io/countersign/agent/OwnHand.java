@@ -7,6 +7,8 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.unlock.AddressedAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
@@ -159,6 +161,14 @@ public final class OwnHand {
       }
     }
     return answers;
+  }
+
+  /**
+   * Proves the card's keys in a rehearsal, which approves nothing. The types are internal, so this
+   * method carries no compatibility promise.
+   */
+  public Answer rehearse(Question question) {
+    return CardAnswers.rehearse(ring, card, question);
   }
 
   /** A device at which the person may approve a verified request. */

@@ -30,6 +30,7 @@ import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
 import io.countersign.coordinator.internal.node.CustodyActor;
 import io.countersign.coordinator.internal.node.HealthMonitor;
+import io.countersign.coordinator.internal.node.RehearsalRelay;
 import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
@@ -84,6 +85,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final ActorRef<ConfigDistributor.Message> distributor;
   private final ActorRef<CustodyActor.Message> custody;
   private final InboundRouter arrivals;
+  private final RehearsalRelay rehearsals;
   private final RequestServices parts;
   private final TokenCache tokens;
   private final boolean standbys;
@@ -162,6 +164,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             auditWriter,
             context.messageAdapter(CustodyActor.Notice.class, InternalMessage.FromCustody::new));
     this.custody = context.spawn(CustodyActor.create(setup, custodyParts), "custody");
+    this.rehearsals = new RehearsalRelay(ring, monotonicClock, channel::tell);
     this.arrivals =
         new InboundRouter(
             ring, index, monitor, auditWriter, distributor, vetoes, custody, context.getLog());
@@ -278,6 +281,8 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.GetFormatVersions.class, this::onGetFormatVersions)
         .onMessage(CoordinatorCommand.GetTally.class, this::onGetTally)
         .onMessage(CoordinatorCommand.GetLocks.class, this::onGetLocks)
+        .onMessage(CoordinatorCommand.Rehearse.class, this::onRehearse)
+        .onMessage(CoordinatorCommand.RehearseCard.class, this::onRehearseCard)
         .onMessage(
             CoordinatorCommand.AskTokens.class, m -> !m.question().changes(), this::onAskTokens)
         .onMessage(CoordinatorCommand.ListRequests.class, this::onList)
@@ -373,6 +378,16 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     return Behaviors.same();
   }
 
+  private Behavior<Message> onRehearse(CoordinatorCommand.Rehearse message) {
+    message.replyTo().tell(rehearsals.ask(message.requester(), message.question()));
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> onRehearseCard(CoordinatorCommand.RehearseCard message) {
+    message.replyTo().tell(rehearsals.ofCard(message.agent(), message.answer()));
+    return Behaviors.same();
+  }
+
   private Behavior<Message> onGetTally(CoordinatorCommand.GetTally message) {
     message
         .replyTo()
@@ -432,7 +447,9 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   private Behavior<Message> onChannelNotice(SecureChannel.Notice notice) {
     if (notice instanceof SecureChannel.Arrived m) {
-      arrivals.pass(m.from(), m.message());
+      if (!rehearsals.take(m.from(), m.message())) {
+        arrivals.pass(m.from(), m.message());
+      }
     } else if (notice instanceof SecureChannel.Unreadable m) {
       auditWriter.tell(new AuditWriter.Unreadable(m.check(), m.detail()));
     } else {

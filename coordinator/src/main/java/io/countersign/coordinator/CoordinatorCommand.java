@@ -4,6 +4,8 @@ import akka.actor.typed.ActorRef;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.time.Duration;
@@ -166,6 +168,14 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
 
   /** Asks for the state of the shares that approvers lock. */
   record GetLocks(ActorRef<LocksView> replyTo) implements CoordinatorCommand {}
+
+  /** Passes on a rehearsal's question, and asks for its answer so far. The types are internal. */
+  record Rehearse(String requester, Question question, ActorRef<Answer> replyTo)
+      implements CoordinatorCommand {}
+
+  /** Gives an approver's answer, if any, and asks for the questions that wait for their card. */
+  record RehearseCard(String agent, Optional<Answer> answer, ActorRef<List<Question>> replyTo)
+      implements CoordinatorCommand {}
 
   /** Asks for the metrics counted since this coordinator started. */
   record GetTally(ActorRef<CountsView> replyTo) implements CoordinatorCommand {}

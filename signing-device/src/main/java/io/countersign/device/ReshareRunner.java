@@ -60,6 +60,11 @@ final class ReshareRunner {
             this::shut);
   }
 
+  /** Returns the thread, for other slow work that must not delay signing. */
+  Executor thread() {
+    return thread;
+  }
+
   private Optional<Refusal> shut() {
     return closed
         ? Optional.of(Refusal.of(Refusal.Code.NOT_READY, "share", setup.name() + " is stopping"))

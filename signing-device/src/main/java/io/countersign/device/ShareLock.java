@@ -209,6 +209,18 @@ final class ShareLock implements AutoCloseable {
     return heldFiles(hold -> hold.covers(order), order.source().keyId());
   }
 
+  /** Returns a sharing's files while the lock is armed or held. It opens nothing. */
+  synchronized Map<String, byte[]> filesIfOpen(KeyId keyId) {
+    return heldFiles(hold -> true, keyId);
+  }
+
+  /** Checks that the lock would be the same after a restart. */
+  synchronized void requireStored() throws IOException {
+    if (!removed && !folder.read(key).equals(file)) {
+      throw new IOException("the lock of key " + key + " has changed on disk");
+    }
+  }
+
   synchronized boolean isOpenFor(ReshareOrder order) {
     return isHeld(hold -> hold.covers(order));
   }

@@ -182,6 +182,17 @@ final class ShareLocks {
     }
   }
 
+  /**
+   * Loads a share whose lock is armed or held, for a rehearsal.
+   *
+   * @throws RefusalException if it is neither
+   */
+  <T> T withOpenShare(Ring.KeySet key, PublicRecord record, Function<KeyShare, T> work) {
+    try (KeyShare share = load(key, record, required(key.name()).filesIfOpen(record.keyId()))) {
+      return work.apply(share);
+    }
+  }
+
   /** See {@link ShareInventory#admit}. */
   void admit(Ring ring, SignedRequest request, SignedRequest approved, @Nullable Octets content) {
     String key = request.request().key();

@@ -84,6 +84,7 @@ public final class SigningDevice {
   private final UnlockDesk unlocking;
   private final JobRunner jobs;
   private final ReshareRunner resharing;
+  private final ShareRehearsal rehearsal;
   private final Executor compute;
   private final RecordTaker records;
   private final HeadSpeaker speaker;
@@ -108,6 +109,7 @@ public final class SigningDevice {
     this.unlocking = new UnlockDesk(lockSetup, locks, compute, setup.limits().approvals());
     this.jobs = new JobRunner(context, setup, locks, compute);
     this.resharing = new ReshareRunner(context, setup, locks);
+    this.rehearsal = new ShareRehearsal(setup, locks, resharing.thread());
     this.records = new RecordTaker(setup.ring(), setup.records(), compute);
     this.head = setup.log().head();
     this.speaker = HeadSpeaker.of(setup.name(), setup.identity());
@@ -193,6 +195,14 @@ public final class SigningDevice {
     front.tell(new DeviceFront.Taken(asked.from(), asked.bytes()));
     if (asked.message() instanceof DeviceProtocol.Reshare carrier) {
       resharing.ask(asked.from(), carrier);
+      return Behaviors.same();
+    }
+    if (asked.message() instanceof DeviceProtocol.Rehearse rehearse) {
+      rehearsal.ask(
+          rehearse.question(),
+          answer ->
+              front.tell(
+                  new DeviceFront.Answer(asked.from(), new DeviceProtocol.Rehearsed(answer))));
       return Behaviors.same();
     }
     if (unlocking.answer(

@@ -46,6 +46,8 @@ class HandlersTest {
             DeviceProtocol.Halted.class,
             DeviceProtocol.DeviceState.class,
             DeviceProtocol.Reshare.class,
+            DeviceProtocol.Rehearse.class,
+            DeviceProtocol.Rehearsed.class,
             DeviceProtocol.NextRecord.class);
   }
 

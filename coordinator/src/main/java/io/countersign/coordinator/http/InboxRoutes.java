@@ -79,7 +79,12 @@ final class InboxRoutes {
   Route routes(HttpRequest request, Optional<String> card) {
     return concat(
         pathEnd(() -> onGet(() -> list(reader(request)))),
-        pathPrefix(segment(), id -> oneRequest(request, card, id)));
+        pathPrefix(
+            segment(),
+            id ->
+                id.equals("rehearsal")
+                    ? pathEnd(() -> new RehearsalRoutes(asker, bodies, calls).ofCard(request, card))
+                    : oneRequest(request, card, id)));
   }
 
   private Route oneRequest(HttpRequest request, Optional<String> card, String id) {

@@ -5,6 +5,9 @@ import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.status.Margin;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -14,6 +17,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -31,8 +35,29 @@ final class Metrics {
 
   private Metrics() {}
 
-  static byte[] text(StatusView status, CountsView counts) {
-    return text(snapshots(status, counts));
+  static byte[] text(StatusView status, CountsView counts, List<MetricSnapshot> more) {
+    return text(snapshots(status, counts, more));
+  }
+
+  /** Returns the metrics of the keys that need the configuration record. */
+  static List<MetricSnapshot> ofKeys(StatusView status, Ring ring) {
+    List<Margin> margins = Margin.of(status, ring);
+    Function<Margin, Labels> key = margin -> Labels.of("key", margin.key());
+    Instant now = Instant.ofEpochSecond(status.time());
+    return List.of(
+        gauge(
+            "countersign_key_margin",
+            "Devices that a key can still lose; negative if it cannot sign.",
+            margins,
+            key,
+            Margin::spare),
+        gauge("countersign_key_epoch", "Epoch of a key's shares.", margins, key, Margin::epoch),
+        gauge(
+            "countersign_key_resharing",
+            "1 while a resharing of a key is ordered or due.",
+            margins,
+            key,
+            margin -> ReshareOrder.pending(ring, margin.key(), now).isPresent() ? 1 : 0));
   }
 
   /** Returns the single metric that a standby reports. */
@@ -64,9 +89,10 @@ final class Metrics {
     return out.toByteArray();
   }
 
-  private static MetricSnapshots snapshots(StatusView status, CountsView counts) {
+  private static MetricSnapshots snapshots(
+      StatusView status, CountsView counts, List<MetricSnapshot> more) {
     List<StatusView.DeviceView> devices = status.devices();
-    List<MetricSnapshot> all = new ArrayList<>();
+    List<MetricSnapshot> all = new ArrayList<>(more);
     all.add(serving(1));
     all.add(
         gauge(

@@ -95,6 +95,7 @@ final class Routes {
   private final RecordRoutes records;
   private final RequestRoutes requests;
   private final InboxRoutes inbox;
+  private final RehearsalRoutes rehearsal;
   private final TokenRoutes tokens;
   private final CaRoutes authority;
   private final AgentCalls calls;
@@ -114,6 +115,7 @@ final class Routes {
     this.calls = new AgentCalls(setup, System::nanoTime);
     this.authority = new CaRoutes(CaService.get(system), ring, bodies);
     this.inbox = new InboxRoutes(setup, asker, bodies, calls, authority);
+    this.rehearsal = new RehearsalRoutes(asker, bodies, calls);
     this.tokens = new TokenRoutes(setup, asker, bodies);
   }
 
@@ -211,6 +213,7 @@ final class Routes {
                 onGet(
                     () ->
                         ask(requester).thenApply(status -> ok(PolicyDetails.json(status, ring))))),
+        path("rehearsal", () -> rehearsal.ofRequester(request, requester)),
         path("custody", () -> onGet(this::custody)),
         path("metrics", () -> onGet(() -> metrics(requester))),
         path("health", () -> onGet(() -> health(requester))),
@@ -306,7 +309,8 @@ final class Routes {
     return ask(requester)
         .thenCombine(
             asker.ask((ActorRef<CountsView> replyTo) -> new CoordinatorCommand.GetTally(replyTo)),
-            Metrics::text)
+            (status, counts) ->
+                Metrics.text(status, counts, Metrics.ofKeys(status, ring.snapshot())))
         .thenApply(Metrics::response);
   }
 

@@ -15,6 +15,8 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.internal.rehearsal.CardProof;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.testing.TestCrls;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
@@ -114,6 +116,15 @@ class ApiDescriptionTest {
     calls.put("formats", () -> api.send("/v1/formats", "", ""));
     calls.put("status", () -> api.send("/v1/status", "", ""));
     calls.put("custody", () -> api.send("/v1/custody", "", ""));
+    Question question = new CardProof(RING.ring(), ADA, Octets.EMPTY).question();
+    String answer = new String(Json.write(question.unproved("failed", "")), StandardCharsets.UTF_8);
+    calls.put(
+        "rehearse",
+        () ->
+            api.send(
+                "/v1/rehearsal", new String(Json.write(question), StandardCharsets.UTF_8), ""));
+    calls.put("rehearsals", () -> api.call(ADA, "/v1/inbox/rehearsal", ""));
+    calls.put("answerRehearsal", () -> api.call(ADA, "/v1/inbox/rehearsal", answer));
     calls.put("metrics", () -> api.send("/v1/metrics", "", ""));
     calls.put("health", () -> api.send("/v1/health", "", ""));
     calls.put("description", () -> api.send("/v1/openapi.json", "", ""));

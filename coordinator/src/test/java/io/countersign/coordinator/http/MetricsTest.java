@@ -68,7 +68,9 @@ class MetricsTest {
                 new StatusView.KeyView("main", "document", 3072, 3, 5, 4, false, "devices 4 of 5")),
             7,
             List.of());
-    return new String(Metrics.text(status, COUNTS), StandardCharsets.UTF_8).lines().toList();
+    return new String(Metrics.text(status, COUNTS, List.of()), StandardCharsets.UTF_8)
+        .lines()
+        .toList();
   }
 
   @Test

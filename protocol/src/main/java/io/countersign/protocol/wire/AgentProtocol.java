@@ -2,6 +2,8 @@ package io.countersign.protocol.wire;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
@@ -112,6 +114,14 @@ public sealed interface AgentProtocol extends WireMessage {
    * @param record compact JWS
    */
   record AgentNextRecord(String record) implements AgentProtocol {}
+
+  /**
+   * Asks a machine's card to prove its keys. Sent only to a node that reads records of version 3.
+   */
+  record RehearseCard(Question question) implements AgentProtocol {}
+
+  /** The reply to {@link RehearseCard}. A node that is busy or lacks the card sends none. */
+  record CardRehearsed(Answer answer) implements AgentProtocol {}
 
   /** Asks for the node's status. */
   record AgentProbe(long id) implements AgentProtocol {}

@@ -3,6 +3,8 @@ package io.countersign.protocol.wire;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
@@ -210,6 +212,12 @@ public sealed interface DeviceProtocol extends WireMessage {
    * @param payload that message, in CBOR
    */
   record Reshare(String type, Octets payload) implements DeviceProtocol {}
+
+  /** Asks for the proof of a share. Sent only to a device that reads records of version 3. */
+  record Rehearse(Question question) implements DeviceProtocol {}
+
+  /** The reply to {@link Rehearse}. */
+  record Rehearsed(Answer answer) implements DeviceProtocol {}
 
   /**
    * Asks for the state of the shares that the device's agents lock. Sent only if the record, of

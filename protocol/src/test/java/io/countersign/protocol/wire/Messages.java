@@ -1,6 +1,7 @@
 package io.countersign.protocol.wire;
 
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AgentProbe;
@@ -40,6 +41,7 @@ final class Messages {
 
   /** Returns the samples by type name. */
   static Map<String, WireMessage> all() {
+    Question question = new Question("amber", HEADER, HEADER, Octets.EMPTY, Octets.EMPTY);
     return Stream.of(
             new Prepare(
                 REQUEST,
@@ -104,6 +106,10 @@ final class Messages {
             new AgentProtocol.AgentHeads(List.of(new HeadStatement("amber", 7, HEADER, SIGNATURE))),
             new AgentProtocol.AgentHeadTold(HeadStatement.NONE),
             new DeviceProtocol.Reshare("Invite", filled(5, 5)),
+            new DeviceProtocol.Rehearse(question),
+            new DeviceProtocol.Rehearsed(question.unproved("locked", "")),
+            new AgentProtocol.RehearseCard(question),
+            new AgentProtocol.CardRehearsed(question.unproved("failed", "no card")),
             new Probe(Long.MAX_VALUE),
             new DeviceState(
                 7,

@@ -18,6 +18,7 @@ import io.countersign.deploy.cli.internal.inbox.ApproveCommand;
 import io.countersign.deploy.cli.internal.inbox.ConnectionCommand;
 import io.countersign.deploy.cli.internal.inbox.InboxCommand;
 import io.countersign.deploy.cli.internal.inbox.RefuseCommand;
+import io.countersign.deploy.cli.internal.inbox.RehearseCommand;
 import io.countersign.deploy.cli.internal.inbox.WatchCommand;
 import io.countersign.deploy.cli.internal.inbox.WithdrawCommand;
 import io.countersign.deploy.cli.internal.node.NodeCommands;
@@ -74,6 +75,7 @@ public final class CountersignCommand implements Runnable {
                   UpCommand.class,
                   StatusCommand.class,
                   DoctorCommand.class,
+                  RehearseCommand.class,
                   DownCommand.class)),
           new Group(
               "Sign and verify",

@@ -12,6 +12,8 @@ import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpRequest;
 import java.time.Clock;
@@ -258,6 +260,11 @@ public final class ApiClient {
    */
   public LocksView locks() throws InterruptedException {
     return read(get("/v1/locks", Duration.ZERO), LocksView.class);
+  }
+
+  /** Passes on a rehearsal's question, and returns its answer so far. The types are internal. */
+  public Answer rehearse(Question question) throws InterruptedException {
+    return read(post("/v1/rehearsal", question), Answer.class);
   }
 
   private byte[] post(String path, Object body) throws InterruptedException {

@@ -11,7 +11,10 @@ import io.countersign.deploy.client.internal.CardConnection;
 import io.countersign.deploy.client.internal.ChainedView;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +36,8 @@ public final class Inbox {
   }
 
   private record Requests(List<RequestView> requests) {}
+
+  private record Questions(List<Question> questions) {}
 
   public Inbox(ApiClient api, Ring ring, Card card) {
     this(api, ring, (ApproverCard) card);
@@ -128,6 +133,17 @@ public final class Inbox {
    */
   public InboxView dissent(String id, String dissent) throws InterruptedException {
     return read(call(PATH + "/" + id + "/dissent", dissent, Duration.ZERO), InboxView.class);
+  }
+
+  /** Returns the rehearsals' questions that wait for this card. Their type is internal. */
+  public List<Question> rehearsals() throws InterruptedException {
+    return read(call(PATH + "/rehearsal", "", Duration.ZERO), Questions.class).questions();
+  }
+
+  /** Submits the answer to one of the {@link #rehearsals}. */
+  public void rehearsed(Answer answer) throws InterruptedException {
+    String text = new String(Json.write(answer), StandardCharsets.UTF_8);
+    byte[] unused = call(PATH + "/rehearsal", text, Duration.ZERO);
   }
 
   /**

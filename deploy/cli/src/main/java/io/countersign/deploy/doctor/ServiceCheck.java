@@ -2,6 +2,7 @@ package io.countersign.deploy.doctor;
 
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.status.Margin;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.ClientConfig;
@@ -56,7 +57,18 @@ final class ServiceCheck {
       throws InterruptedException {
     try {
       ApiClient api = new ApiClient(config, keys, clock);
-      List<Diagnosis> parts = new ArrayList<>(of(api.status()));
+      StatusView status = api.status();
+      List<Diagnosis> parts = new ArrayList<>(of(status));
+      for (Margin margin : Margin.of(status, keys.ring())) {
+        // A stale record would count the wrong shares.
+        if (!margin.bearsLoss() && keys.ring().sequence() == status.record()) {
+          parts.add(
+              Diagnosis.of(
+                  "margin",
+                  Verdict.NOTE,
+                  margin.text() + ": bring back what is down, or add a device or approver"));
+        }
+      }
       Instant soon = clock.instant().plus(SOON);
       for (TokenView token : api.tokens()) {
         Instant end = Instant.ofEpochSecond(token.until());

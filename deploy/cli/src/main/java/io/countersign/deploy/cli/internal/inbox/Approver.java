@@ -17,6 +17,8 @@ import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Clock;
 import java.util.List;
@@ -121,6 +123,10 @@ final class Approver implements AutoCloseable {
 
   String name() {
     return card.name();
+  }
+
+  Answer rehearse(Question question) {
+    return hand.rehearse(question);
   }
 
   Ring ring() {

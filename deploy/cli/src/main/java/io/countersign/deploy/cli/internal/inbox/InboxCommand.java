@@ -7,6 +7,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -107,11 +108,16 @@ public final class InboxCommand implements Callable<Integer> {
       lines.add(summary.line() + (verify ? "" : " (not verified)"));
       entries.add(Sheet.json(summary).put("verified", verify));
     }
+    boolean rehearsal = awaitsRehearsal(person);
+    if (rehearsal) {
+      lines.add("a rehearsal waits for your card: run countersign rehearse with the same options");
+    }
     if (options.json()) {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("agent", person.name());
       result.put("requests", entries);
       result.put("failed", failed);
+      result.put("rehearsal", rehearsal);
       Console.json(result);
     } else if (lines.isEmpty() && failed.isEmpty()) {
       Console.say("no requests are waiting for " + person.name());
@@ -119,6 +125,14 @@ public final class InboxCommand implements Callable<Integer> {
       lines.forEach(Console::print);
     }
     return failed.isEmpty() ? ExitCode.DONE : ExitCode.INTEGRITY;
+  }
+
+  private static boolean awaitsRehearsal(Approver person) throws InterruptedException {
+    try {
+      return !person.inbox().rehearsals().isEmpty();
+    } catch (ApiException earlierRelease) {
+      return false;
+    }
   }
 
   private void show(Approver person, Optional<OutputFile> target)

@@ -1,8 +1,11 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.status.Margin;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
@@ -16,6 +19,8 @@ import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -44,15 +49,19 @@ public final class StatusCommand implements Callable<Integer> {
       }
       LocksView locks =
           PolicyDetails.exist(session.ring()) ? session.api().locks() : new LocksView(List.of());
+      List<CustodyView.Order> orders =
+          PolicyDetails.exist(session.ring()) && status.halted().isEmpty()
+              ? session.api().custody().orders()
+              : List.of();
       if (options.json()) {
-        Object json = PolicyDetails.json(status, session.ring());
+        ObjectNode tree = json(status, session.ring(), orders);
         Console.json(
-            json instanceof ObjectNode tree
+            PolicyDetails.exist(session.ring())
                 ? tree.putPOJO("locks", locks.shares())
                     .putPOJO("copies", Copies.views(session.ring()))
-                : json);
+                : tree);
       } else {
-        StatusText.lines(status, session.ring()).forEach(Console::print);
+        StatusText.lines(status, session.ring(), orders).forEach(Console::print);
         if (!locks.shares().isEmpty()) {
           Console.print("locks");
           LockText.lines(locks, session.ring()).forEach(line -> Console.print("  " + line));
@@ -72,6 +81,23 @@ public final class StatusCommand implements Callable<Integer> {
       ExpiryNotice.print(session, folder);
     }
     return ExitCode.DONE.code();
+  }
+
+  /** Returns the status with each key's epoch and margin, and the pending resharings. */
+  private static ObjectNode json(StatusView status, Ring ring, List<CustodyView.Order> orders) {
+    ObjectNode tree =
+        Json.read("status", Json.write(PolicyDetails.json(status, ring)), ObjectNode.class);
+    for (Margin margin : Margin.of(status, ring)) {
+      for (JsonNode key : tree.path("keys")) {
+        if (key.path("name").asText().equals(margin.key())) {
+          ((ObjectNode) key)
+              .put("epoch", margin.epoch())
+              .put("margin", margin.spare())
+              .put("marginText", margin.text());
+        }
+      }
+    }
+    return tree.putPOJO("resharings", orders);
   }
 
   /**

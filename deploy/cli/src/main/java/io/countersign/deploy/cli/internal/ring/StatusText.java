@@ -1,7 +1,9 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.status.Margin;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Ring;
@@ -19,7 +21,7 @@ final class StatusText {
 
   private StatusText() {}
 
-  static List<String> lines(StatusView status, Ring ring) {
+  static List<String> lines(StatusView status, Ring ring, List<CustodyView.Order> orders) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "ring %s, record %d, coordinator %s%s"
@@ -38,6 +40,7 @@ final class StatusText {
       status.agents().forEach(agent -> lines.add("  " + agent(agent)));
     }
     lines.add("keys");
+    List<Margin> margins = Margin.of(status, ring);
     for (StatusView.KeyView key : status.keys()) {
       lines.add(
           "  %-8s %-8s RSA-%d  %d-of-%d  %s%s"
@@ -52,6 +55,19 @@ final class StatusText {
       ring.key(key.name())
           .filter(known -> detailed && !known.deleted())
           .ifPresent(known -> lines.add("           " + approvals(known, ring)));
+      margins.stream()
+          .filter(margin -> margin.key().equals(key.name()))
+          .forEach(
+              margin ->
+                  lines.add(
+                      "           epoch %d, margin %d: %s"
+                          .formatted(margin.epoch(), margin.spare(), margin.text())));
+      orders.stream()
+          .filter(order -> order.key().equals(key.name()))
+          .forEach(
+              order ->
+                  lines.add(
+                      "           resharing (%s): %s".formatted(order.cause(), order.text())));
     }
     lines.add("requests (%d open)".formatted(status.open()));
     status.requests().forEach(request -> lines.add("  " + request(request)));

@@ -1,0 +1,112 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.rehearsal.Finding;
+import io.countersign.deploy.cli.internal.rehearsal.Rehearsal;
+import io.countersign.deploy.cli.internal.session.RecordSync;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.Question;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code countersign rehearse}: a requester runs a rehearsal, and a person answers it. */
+@Command(
+    name = "rehearse",
+    description = {
+      "Prove that every device and card still works.",
+      "Each proves its keys for a fresh challenge, and nothing is signed or approved. People answer"
+          + " with --card; run the command again to see who has. See docs/operating.md.",
+      "Example: countersign rehearse --key main",
+      "Exit codes: 0 all proved, except shares that open only for a request; 1 local error; 2 a"
+          + " device or card failed, or the coordinator is unreachable; 3 your card is not"
+          + " accepted; 4 waiting for people or an unlock; 6 a proof does not verify."
+    },
+    mixinStandardHelpOptions = true)
+public final class RehearseCommand implements Callable<Integer> {
+  /** Each answer costs a card two signatures. */
+  private static final int MOST_ANSWERS = 25;
+
+  @Mixin private ApproverOptions options = new ApproverOptions();
+
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description = "Only this key's devices and approvers (default: all keys).")
+  private String key = "";
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      defaultValue = "30s",
+      converter = DurationConverter.Seconds.class,
+      description = "How long a node may take for each answer (default: 30s).")
+  private Duration wait = Duration.ZERO;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    return (options.isPerson() ? answer() : ask()).code();
+  }
+
+  private ExitCode ask() throws IOException, InterruptedException {
+    try (Session session = options.requester()) {
+      RecordSync.refresh(session);
+      List<Ring.KeySet> keys =
+          key.isEmpty()
+              ? session.ring().keys().stream().filter(one -> !one.deleted()).toList()
+              : List.of(session.key(key));
+      if (keys.get(0).deleted()) {
+        throw new CommandFailure(ExitCode.LOCAL, "key " + key + " is deleted: name another");
+      }
+      List<Finding> findings = new Rehearsal(session, keys).run(wait);
+      ExitCode exit = Finding.exit(findings);
+      if (options.json()) {
+        Console.json(Map.of("exit", exit.code(), "findings", findings));
+      } else {
+        findings.forEach(finding -> Console.print(finding.line()));
+        Console.print(
+            findings.stream()
+                .collect(Collectors.groupingBy(Finding::state, TreeMap::new, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .map(count -> count.getValue() + " " + count.getKey())
+                .collect(Collectors.joining(", ")));
+      }
+      return exit;
+    }
+  }
+
+  private ExitCode answer() throws InterruptedException {
+    try (Approver person = Approver.open(options)) {
+      List<Question> questions = person.inbox().rehearsals().stream().limit(MOST_ANSWERS).toList();
+      for (Question question : questions) {
+        Answer answer = person.rehearse(question);
+        person.inbox().rehearsed(answer);
+        if (!answer.state().equals(Answer.PROVED)) {
+          throw new CommandFailure(
+              ExitCode.REMOTE, "the card failed: " + answer.detail() + "; tell your administrator");
+        }
+      }
+      if (options.json()) {
+        Console.json(Map.of("agent", person.name(), "answered", questions.size()));
+      } else if (questions.isEmpty()) {
+        Console.say("no rehearsal is waiting for " + person.name());
+      } else {
+        Console.say("the card of " + person.name() + " has answered; it approved nothing");
+      }
+      return ExitCode.DONE;
+    }
+  }
+}

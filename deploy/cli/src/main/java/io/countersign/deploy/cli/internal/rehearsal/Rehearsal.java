@@ -1,0 +1,236 @@
+package io.countersign.deploy.cli.internal.rehearsal;
+
+import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.CardProof;
+import io.countersign.protocol.internal.rehearsal.Question;
+import io.countersign.protocol.internal.rehearsal.ShareProof;
+import io.countersign.protocol.thresholdrsa.ModularPower;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.wire.AgentProtocol;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * One run of a rehearsal. The record decides who is asked and verifies each answer; the
+ * coordinator's status can only explain a failure. Parties are asked side by side.
+ */
+public final class Rehearsal {
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /**
+   * A question, and the finding that an answer leads to.
+   *
+   * @param once true for a person, for whom the command does not wait
+   */
+  private record Task(Question question, boolean once, Function<Answer, Finding> judge) {}
+
+  /** One party's remaining tasks, and the time at which the first was begun. */
+  private static final class Queue {
+    private final Deque<Task> tasks;
+    private long since = System.nanoTime();
+
+    Queue(List<Task> tasks) {
+      this.tasks = new ArrayDeque<>(tasks);
+    }
+  }
+
+  private final Session session;
+  private final Ring ring;
+  private final List<Ring.KeySet> keys;
+  private final StatusView status;
+  private final ModularPower power = Engines.best().publicPower();
+  private final List<Finding> findings = new ArrayList<>();
+
+  public Rehearsal(Session session, List<Ring.KeySet> keys) throws InterruptedException {
+    this.session = session;
+    this.ring = session.ring().snapshot();
+    this.keys = keys;
+    this.status = session.api().status();
+  }
+
+  /**
+   * Asks every device and card of the keys.
+   *
+   * @param patience the time that a node has for each answer
+   */
+  public List<Finding> run(Duration patience) throws IOException, InterruptedException {
+    List<String> devices =
+        keys.stream()
+            .flatMap(key -> key.record().devices().stream())
+            .map(KeyRecord.Device::name)
+            .distinct()
+            .filter(device -> !ring.revokes(device))
+            .toList();
+    List<Queue> queues = new ArrayList<>();
+    devices.forEach(device -> queues.add(new Queue(shares(device))));
+    Round round = new Round(session.config().folder().resolve("rehearsal.seed"));
+    for (String agent : approvers(devices)) {
+      boolean person = isPerson(agent);
+      Octets seed = person ? round.seed(Instant.now()) : Round.random();
+      queues.add(new Queue(List.of(card(agent, person, seed))));
+    }
+    while (!queues.isEmpty()) {
+      for (Queue queue : queues) {
+        advance(queue, patience);
+      }
+      queues.removeIf(queue -> queue.tasks.isEmpty());
+      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+    }
+    if (findings.stream()
+        .noneMatch(
+            one -> one.kind().equals(Finding.PERSON) && one.state().equals(Answer.PENDING))) {
+      round.end();
+    }
+    findings.sort(
+        Comparator.comparing(Finding::kind)
+            .thenComparing(Finding::name)
+            .thenComparing(Finding::share));
+    return List.copyOf(findings);
+  }
+
+  private void advance(Queue queue, Duration patience) throws InterruptedException {
+    Task task = queue.tasks.element();
+    Optional<String> away = away(task.question());
+    if (away.isEmpty()) {
+      Answer answer = session.api().rehearse(task.question());
+      if (task.once() || !answer.state().equals(Answer.PENDING)) {
+        findings.add(queue.tasks.remove().judge().apply(answer));
+        queue.since = System.nanoTime();
+        return;
+      }
+      if (System.nanoTime() - queue.since < patience.toNanos()) {
+        return;
+      }
+    }
+    String why = away.orElse("no answer in time: it is down, busy, or of an earlier release");
+    queue.tasks.forEach(
+        left -> findings.add(left.judge().apply(left.question().unproved(Answer.FAILED, why))));
+    queue.tasks.clear();
+  }
+
+  /** Returns the reason why asking is pointless, if there is one. */
+  private Optional<String> away(Question question) {
+    String name = question.party();
+    if (question.asksCard()
+        && ring.agent(name).orElseThrow().notAfter() < Instant.now().getEpochSecond()) {
+      return Optional.of("it has expired, which countersign admin renew --all mends");
+    }
+    return question.asksCard()
+        ? status.agents().stream()
+            .filter(agent -> agent.name().equals(name) && !isPerson(name))
+            .filter(agent -> List.of("down", "halted", "locked").contains(agent.state()))
+            .map(agent -> "it is " + agent.state() + " at node " + agent.node())
+            .findFirst()
+        : status.devices().stream()
+            .filter(device -> device.name().equals(name))
+            .filter(device -> List.of("down", "halted").contains(device.state()))
+            .map(device -> "it is " + device.state())
+            .findFirst();
+  }
+
+  private List<String> approvers(List<String> devices) {
+    return devices.stream()
+        .flatMap(device -> ring.agentsOf(device).stream())
+        .filter(agent -> !ring.revokes(agent))
+        .filter(agent -> keys.stream().anyMatch(key -> agent.keys().contains(key.name())))
+        .map(Ring.Agent::name)
+        .distinct()
+        .toList();
+  }
+
+  private boolean isPerson(String name) {
+    return ring.policy().kind(name) == AgentKind.PERSON
+        || status.agents().stream()
+            .anyMatch(
+                one ->
+                    one.name().equals(name) && one.policy().equals(AgentProtocol.AgentState.ASK));
+  }
+
+  private List<Task> shares(String device) {
+    List<Task> tasks = new ArrayList<>();
+    for (Ring.KeySet key : keys.stream().filter(one -> one.indexOf(device).isPresent()).toList()) {
+      for (PublicRecord record : key.families().values()) {
+        Question question =
+            new Question(
+                device, Round.random(), record.keyId().octets(), Octets.EMPTY, Octets.EMPTY);
+        ShareProof proof = new ShareProof(ring, record, question);
+        tasks.add(new Task(question, false, answer -> judge(key, proof, answer)));
+      }
+    }
+    return tasks;
+  }
+
+  private Finding judge(Ring.KeySet key, ShareProof proof, Answer answer) {
+    String device = proof.question().party();
+    String unlock = ring.policy().custody().unlock(key.name());
+    String state = answer.state();
+    String text;
+    if (state.equals(Answer.PROVED)) {
+      boolean valid = proof.isProvedBy(answer, key.indexOf(device).orElseThrow(), power);
+      int rows = proof.record().phf().size();
+      state = valid ? state : Finding.WRONG;
+      text =
+          valid
+              ? rows + (rows == 1 ? " row" : " rows")
+              : "the proof does not verify: distrust this device and the coordinator, and run"
+                  + " countersign audit verify";
+    } else if (state.equals(Answer.LOCKED) && unlock.equals(Custody.Storage.REQUEST)) {
+      text = "not proved: its approvers open it only for a request or a resharing";
+    } else if (state.equals(Answer.LOCKED) && unlock.equals(Custody.Storage.ARMING)) {
+      state = Answer.PENDING;
+      text = "locked: run countersign unlock " + key.name() + ", then rehearse again";
+    } else {
+      state = Answer.FAILED;
+      text =
+          (answer.detail().isEmpty() ? "it is still locked" : answer.detail())
+              + "; run countersign doctor on its machine, and if the share is lost, countersign"
+              + " admin refresh "
+              + key.name();
+    }
+    String share = key.name() + "/" + proof.record().family().label();
+    return new Finding("device", device, share, state, text);
+  }
+
+  private Task card(String agent, boolean person, Octets seed) {
+    CardProof proof = new CardProof(ring, agent, seed);
+    return new Task(proof.question(), person, answer -> judge(proof, person, answer));
+  }
+
+  private static Finding judge(CardProof proof, boolean person, Answer answer) {
+    String state = answer.state();
+    String text;
+    if (state.equals(Answer.PROVED) && proof.isProvedBy(answer)) {
+      text = proof.testsAgreement() ? "signature key and agreement key" : "signature key";
+    } else if (state.equals(Answer.PROVED)) {
+      state = Finding.WRONG;
+      text = "the signature does not verify: check the card and the coordinator";
+    } else if (state.equals(Answer.PENDING)) {
+      text = "has not answered: ask them to run countersign rehearse --card FILE";
+    } else {
+      state = Answer.FAILED;
+      text =
+          answer.detail()
+              + (person ? "; " : "; run countersign doctor on its node, and ")
+              + "if the card is lost, run countersign admin replace-card";
+    }
+    String kind = person ? Finding.PERSON : "machine";
+    return new Finding(kind, proof.question().party(), "", state, text);
+  }
+}

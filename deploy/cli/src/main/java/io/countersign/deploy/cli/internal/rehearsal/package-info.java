@@ -1,0 +1,8 @@
+/**
+ * The requester's side of {@code countersign rehearse}: {@link Rehearsal} asks and verifies, {@link
+ * Finding} is one result, and {@link Round} keeps the challenge for people between runs.
+ */
+@NullMarked
+package io.countersign.deploy.cli.internal.rehearsal;
+
+import org.jspecify.annotations.NullMarked;
