@@ -29,6 +29,8 @@ class GuardianHandlersTest {
             CoordinatorCommand.GetFormatVersions.class,
             CoordinatorCommand.GetTally.class,
             CoordinatorCommand.GetLocks.class,
+            CoordinatorCommand.Rehearse.class,
+            CoordinatorCommand.RehearseCard.class,
             CoordinatorCommand.ListRequests.class,
             CoordinatorCommand.ListForAgent.class);
   }

@@ -40,6 +40,7 @@ final class TokenRoutes {
       Set.of(
           "requests",
           "keys",
+          "locks",
           "certificates",
           "records",
           "formats",

@@ -125,6 +125,7 @@ class ApiDescriptionTest {
                 "/v1/rehearsal", new String(Json.write(question), StandardCharsets.UTF_8), ""));
     calls.put("rehearsals", () -> api.call(ADA, "/v1/inbox/rehearsal", ""));
     calls.put("answerRehearsal", () -> api.call(ADA, "/v1/inbox/rehearsal", answer));
+    calls.put("locks", () -> api.send("/v1/locks", "", ""));
     calls.put("metrics", () -> api.send("/v1/metrics", "", ""));
     calls.put("health", () -> api.send("/v1/health", "", ""));
     calls.put("description", () -> api.send("/v1/openapi.json", "", ""));

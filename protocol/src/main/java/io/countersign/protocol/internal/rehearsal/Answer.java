@@ -1,7 +1,7 @@
 package io.countersign.protocol.internal.rehearsal;
 
+import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.wire.Refusal;
 
 /**
  * The reply to a {@link Question}. It shows nothing until the asker has verified it.
@@ -22,9 +22,12 @@ public record Answer(
 
   public static final String FAILED = "failed";
 
+  private static final int MAX_DETAIL = 512;
+
   public Answer {
-    party = Refusal.shown(party, Refusal.MAX_CHECK);
-    state = Refusal.shown(state, Refusal.MAX_CHECK);
-    detail = Refusal.shown(detail, Refusal.MAX_DETAIL);
+    party = Printable.of(party);
+    state = Printable.of(state);
+    detail =
+        detail.substring(0, Math.min(detail.length(), MAX_DETAIL)).replaceAll("[^\\p{Print}]", "?");
   }
 }
