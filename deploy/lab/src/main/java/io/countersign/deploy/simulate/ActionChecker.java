@@ -8,6 +8,7 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.Hop;
 import io.countersign.protocol.wire.DeviceProtocol.Vote;
 import io.countersign.protocol.wire.WireMessage;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +40,7 @@ final class ActionChecker {
           "attempt-planned");
 
   private final Trace trace;
-  private final Ring ring;
+  private final List<Ring> rings = new ArrayList<>();
   private final String coordinator;
   private final boolean countsApprovals;
 
@@ -66,6 +67,9 @@ final class ActionChecker {
   private final Set<String> mayRelease = new HashSet<>();
   private final Set<String> mayHop = new HashSet<>();
 
+  /** The requests for automatic records, which alone need no approvals. */
+  private final Set<Octets> automatic = new HashSet<>();
+
   /**
    * @param coordinator name of the honest coordinator
    * @param countsApprovals false if a {@link PeopleChecker} judges the quorums
@@ -73,13 +77,24 @@ final class ActionChecker {
   ActionChecker(Trace trace, Ring ring, String coordinator, boolean countsApprovals) {
     this.countsApprovals = countsApprovals;
     this.trace = trace;
-    this.ring = ring;
+    rings.add(ring);
     this.coordinator = coordinator;
   }
 
   /** Notes the document of a client's request. */
   void asks(Octets request, Octets document) {
     documents.put(request, document);
+  }
+
+  /** Notes a request whose document is a valid automatic record. */
+  void asksAutomatically(Octets request, Octets document) {
+    asks(request, document);
+    automatic.add(request);
+  }
+
+  /** Notes the quorums of the epochs that a later configuration record starts. */
+  void learn(Ring later) {
+    rings.add(later);
   }
 
   /** Forgets a node's earlier answers, which it lost when it was restored from a backup. */
@@ -131,7 +146,9 @@ final class ActionChecker {
             .map(jws -> approvals.getOrDefault(jws, ""))
             .filter(approval -> approval.startsWith(own))
             .collect(Collectors.toSet());
-    if ((!countsApprovals || people.size() >= quorum(device, message.plan()))
+    if ((!countsApprovals
+            || automatic.contains(message.request())
+            || people.size() >= quorum(device, message.plan()))
         && isDocument(message.content(), message.request())) {
       agreed.put(device + " " + message.header().hex(), message.plan().signers());
     }
@@ -142,7 +159,8 @@ final class ActionChecker {
    * or epoch.
    */
   private int quorum(String device, DeviceProtocol.Plan plan) {
-    return ring.keysOf(device).stream()
+    return rings.stream()
+        .flatMap(ring -> ring.keysOf(device).stream())
         .filter(
             key ->
                 key.families().values().stream()

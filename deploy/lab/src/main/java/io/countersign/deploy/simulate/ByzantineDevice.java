@@ -1,25 +1,39 @@
 package io.countersign.deploy.simulate;
 
+import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.reshare.internal.ReshareMessage;
+import io.countersign.protocol.reshare.internal.Run;
+import io.countersign.protocol.reshare.internal.SignedDealing;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
+import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.Resharing;
+import io.countersign.protocol.thresholdrsa.SecretList;
 import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.thresholdrsa.SubShares;
+import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
 import io.countersign.protocol.wire.EnvelopeSealer;
 import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
- * A corrupt device that replaces its partial signatures with wrong values, validly signed with its
- * identity key. The coordinator must blame this device and no other, and must never release a wrong
- * signature (I4).
+ * A corrupt device that replaces its partial signatures or sub-shares with wrong values, validly
+ * signed with its identity key. The coordinator must blame this device and no other, and must never
+ * release a wrong signature (I4).
  */
 final class ByzantineDevice implements AutoCloseable {
   private final FixtureRing known;
   private final String name;
   private final EnvelopeSealer sealer;
+  private final Map<Octets, ReshareMessage.Dealt> dealings = new HashMap<>();
   private boolean lied;
 
   ByzantineDevice(World world, String name) {
@@ -61,6 +75,39 @@ final class ByzantineDevice implements AutoCloseable {
             real.device(),
             partial.encode(record),
             Octets.of(known.identity(name).sign(signed)));
+    send(network, to, message);
+  }
+
+  /**
+   * Sends a dealing in which one target's sub-shares belong to another dealing. They are properly
+   * encrypted and signed, so only that target can notice.
+   */
+  void lie(Network network, String to, Run run, ReshareMessage.Dealt real) {
+    send(network, to, dealings.computeIfAbsent(real.run(), unused -> spoil(run, real)).wire());
+  }
+
+  private ReshareMessage.Dealt spoil(Run run, ReshareMessage.Dealt real) {
+    List<String> targets = run.header().targets();
+    int last = targets.size() - 1;
+    String victim = targets.get(last);
+    List<Octets> ciphertexts = new ArrayList<>(real.ciphertexts());
+    try (KeyShare share = known.share(name, run.order().source()).load(Engines.best());
+        SubShares other = new Resharing(run.plan(), Engines.best()).deal(share);
+        SecretList wrong = other.of(run.order().indexOf(victim).orElseThrow())) {
+      ciphertexts.set(
+          last, run.channel(run.checked(real.dealing()), victim, Engines.best()).seal(wrong));
+    }
+    SignedDealing signed =
+        SignedDealing.sign(
+            real.run(),
+            name,
+            real.dealing().body(),
+            ciphertexts,
+            statement -> Octets.of(known.identity(name).sign(statement.toByteArray())));
+    return new ReshareMessage.Dealt(real.order(), real.epoch(), real.run(), signed, ciphertexts);
+  }
+
+  private void send(Network network, String to, DeviceProtocol message) {
     lied = true;
     network.carry(name, to, message, sealer.seal(to, message));
   }

@@ -53,6 +53,7 @@ final class Client {
   private boolean accepted;
   private @Nullable Octets signature;
   private boolean settled;
+  private String waitsFor = "not accepted";
   private boolean cardsExpired;
   private final ActorRef<Reply> line;
   private int questions;
@@ -105,7 +106,8 @@ final class Client {
     return new Client(world, coordinator, lied, "administrator", order);
   }
 
-  private Client(
+  /** Creates a client with any order. */
+  Client(
       World world, CoordinatorNode coordinator, Predicate<String> lied, String name, Order order) {
     this.lied = lied;
     this.world = world;
@@ -172,6 +174,11 @@ final class Client {
   /** Returns true once its request has reached a final state. */
   boolean isDone() {
     return settled;
+  }
+
+  /** Returns its name and the last state that it was told, for a request that does not end. */
+  String progress() {
+    return name + " is " + waitsFor;
   }
 
   /** Expects the request to be refused, because all cards have expired. */
@@ -241,6 +248,9 @@ final class Client {
     } else if (reply instanceof Found found && found.view().over()) {
       ended(found);
     } else {
+      if (reply instanceof Found found) {
+        waitsFor = found.view().state() + " " + found.view().missing();
+      }
       again();
     }
   }

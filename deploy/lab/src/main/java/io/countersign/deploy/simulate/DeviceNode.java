@@ -37,11 +37,17 @@ final class DeviceNode extends Node {
   private @Nullable Consumer<byte[]> beats;
   private final InvariantChecker checker;
   private boolean destroyed;
+  private @Nullable ShareFolder folder;
   private Duration stalledUntil = Duration.ZERO;
 
   DeviceNode(World world, Network network, String name, InvariantChecker checker) {
     super(world, network, name, checker);
     this.checker = checker;
+  }
+
+  /** Makes the device keep its shares in files, so that it can take part in a resharing. */
+  void keepSharesIn(ShareFolder shares) {
+    folder = shares;
   }
 
   @Override
@@ -68,6 +74,7 @@ final class DeviceNode extends Node {
             segmentBytes());
     log.agree(ring);
     ShareVault vault = ShareVault.closed(Engines.best());
+    ShareSource source = folder == null ? SAME_SHARES : folder.source(ring, files);
     GuardSetup guard =
         new GuardSetup(
             name(),
@@ -78,7 +85,7 @@ final class DeviceNode extends Node {
             clock()::reading,
             new SimulatedMarks(name(), files),
             vault,
-            this::shares,
+            () -> shares(source),
             log,
             this::destroy,
             sink -> listen(files, sink),
@@ -93,7 +100,7 @@ final class DeviceNode extends Node {
             known.identity(name()),
             known.agreement(name()),
             vault,
-            SAME_SHARES,
+            source,
             log,
             outbox,
             clock(),
@@ -136,12 +143,12 @@ final class DeviceNode extends Node {
     return opener;
   }
 
-  private ShareVault shares() {
+  private ShareVault shares(ShareSource source) {
     if (destroyed) {
       throw new IllegalStateException("the shares of " + name() + " were destroyed");
     }
     checker.arms(name());
-    return world().known().vault(name());
+    return folder == null ? world().known().vault(name()) : source.open();
   }
 
   private List<String> destroy() {

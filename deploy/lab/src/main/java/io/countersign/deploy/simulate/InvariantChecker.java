@@ -39,6 +39,10 @@ final class InvariantChecker {
     people.ifPresent(checker -> checker.logged(node, line));
   }
 
+  ActionChecker acts() {
+    return acts;
+  }
+
   RollbackChecker rollbacks() {
     return rollbacks;
   }

@@ -1,6 +1,7 @@
 package io.countersign.deploy.simulate;
 
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,9 +56,18 @@ final class Nemesis {
   /** Schedules the given number of faults at random times in an interval. */
   void plan(int faults, Duration from, Duration to) {
     world.timeline().after(from, this::backUp);
+    plan(List.of(Fault.values()), faults, from, to);
+  }
+
+  private void plan(List<Fault> kinds, int faults, Duration from, Duration to) {
     for (int i = 0; i < faults; i++) {
-      world.timeline().after(from.plus(part(to.minus(from))), this::strike);
+      world.timeline().after(from.plus(part(to.minus(from))), () -> strike(any(kinds)));
     }
+  }
+
+  /** Schedules faults of processes, links, clocks and disks, none of which costs a device. */
+  void planTransient(int faults, Duration within) {
+    plan(List.copyOf(EnumSet.range(Fault.KILL, Fault.FULL_DISK)), faults, Duration.ZERO, within);
   }
 
   /**
@@ -82,8 +92,7 @@ final class Nemesis {
     return (DeviceNode) any(nodes.stream().filter(DeviceNode.class::isInstance).toList());
   }
 
-  private void strike() {
-    Fault fault = any(List.of(Fault.values()));
+  private void strike(Fault fault) {
     Node node = any(nodes);
     Duration lasts = Duration.ofMillis(50).plus(part(Duration.ofSeconds(7)));
     switch (fault) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +33,20 @@ final class SimulatedDisk {
   private final Map<Long, String> records = new TreeMap<>();
   private @Nullable Mark mark;
   private boolean full;
+  private BiConsumer<Step, String> watcher = (step, content) -> {};
 
   /** The number of durable log entries. */
   private long entries;
+
+  /** A moment next to a write, at which a watcher may kill the process. */
+  enum Step {
+    BEFORE_LOG,
+    AFTER_LOG,
+    BEFORE_JOURNAL,
+    AFTER_JOURNAL,
+    BEFORE_RECORD,
+    AFTER_RECORD
+  }
 
   /** A copy of the log and the guard's mark. It can be restored only once. */
   record Backup(
@@ -86,6 +98,13 @@ final class SimulatedDisk {
       return records;
     }
 
+    /** Shows the watcher what is about to be written, or has been. */
+    void reach(Step step, String content) {
+      if (!ended) {
+        watcher.accept(step, content);
+      }
+    }
+
     /** Counts one disk step, and throws if the process has ended or a write meets a full disk. */
     void require(boolean writes) throws IOException {
       step();
@@ -121,7 +140,9 @@ final class SimulatedDisk {
     /** Returns an executor that runs write tasks after a simulated disk delay. */
     Executor writer() {
       return task -> {
-        if (ended) {
+        if (timeline.isBlocking()) {
+          task.run();
+        } else if (ended) {
           timeline.ready(task);
         } else {
           boolean slow = random.nextInt(SLOW_ONE_IN) == 0;
@@ -145,7 +166,13 @@ final class SimulatedDisk {
       entries += lines.size();
       lines.forEach(recorded);
       told.put(segment, from + end);
+      lines.forEach(line -> watcher.accept(Step.AFTER_LOG, line));
     }
+  }
+
+  /** Reports every later step, with the content written. */
+  void watch(BiConsumer<Step, String> steps) {
+    watcher = steps;
   }
 
   Mount mount() {

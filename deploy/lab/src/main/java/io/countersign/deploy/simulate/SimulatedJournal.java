@@ -3,6 +3,7 @@ package io.countersign.deploy.simulate;
 import io.countersign.coordinator.journal.JournalStore;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -11,6 +12,7 @@ import java.util.concurrent.Executor;
 final class SimulatedJournal implements JournalStore {
   private final SimulatedDisk.Mount disk;
   private final SimulatedFile medium;
+  private String written = "";
 
   SimulatedJournal(SimulatedDisk.Mount disk) {
     this.disk = disk;
@@ -42,6 +44,8 @@ final class SimulatedJournal implements JournalStore {
 
   @Override
   public void write(byte[] octets) throws IOException {
+    written = new String(octets, StandardCharsets.ISO_8859_1);
+    disk.reach(SimulatedDisk.Step.BEFORE_JOURNAL, written);
     disk.require(false);
     medium.append(octets);
   }
@@ -50,6 +54,7 @@ final class SimulatedJournal implements JournalStore {
   public void sync() throws IOException {
     disk.require(false);
     medium.sync();
+    disk.reach(SimulatedDisk.Step.AFTER_JOURNAL, written);
     disk.require(false);
   }
 

@@ -3,6 +3,7 @@ package io.countersign.deploy.simulate;
 import io.countersign.protocol.log.LogStore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,9 @@ final class SimulatedLog implements LogStore {
 
   @Override
   public void write(List<byte[]> lines) throws IOException {
+    lines.forEach(
+        line ->
+            disk.reach(SimulatedDisk.Step.BEFORE_LOG, new String(line, StandardCharsets.US_ASCII)));
     disk.require(true);
     for (byte[] line : lines) {
       segment(tail).append(line);

@@ -9,8 +9,10 @@ import java.util.Optional;
 record SimulatedRecords(SimulatedDisk.Mount disk) implements RecordTaker.Keeper {
   @Override
   public void keep(Ring.Next next) throws IOException {
+    disk.reach(SimulatedDisk.Step.BEFORE_RECORD, next.text());
     disk.require(true);
     disk.records().put(next.sequence(), next.text());
+    disk.reach(SimulatedDisk.Step.AFTER_RECORD, next.text());
   }
 
   @Override

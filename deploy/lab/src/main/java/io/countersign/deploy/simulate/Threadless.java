@@ -36,6 +36,9 @@ final class Threadless {
    */
   private static final ThreadLocal<Timeline> STARTING = new ThreadLocal<>();
 
+  /** The one dispatcher whose tasks wait for the audit log. */
+  private static final String BLOCKING = "countersign.device.reshare-dispatcher";
+
   private Threadless() {}
 
   private static final class TimelineSetup extends Setup {
@@ -75,7 +78,7 @@ final class Threadless {
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
-      return () -> new TaskQueue(this::take);
+      return () -> new TaskQueue(id.equals(BLOCKING) ? timeline::readyBlocking : this::take);
     }
 
     /**

@@ -17,6 +17,7 @@ final class Timeline {
   private final PriorityQueue<ScheduledTask> later = new PriorityQueue<>();
   private long now;
   private long number;
+  private boolean blocking;
 
   /** A task that runs at its scheduled time unless it is cancelled first. */
   static final class ScheduledTask implements Comparable<ScheduledTask> {
@@ -63,6 +64,24 @@ final class Timeline {
   /** Queues a task to run at the current virtual time. */
   void ready(Runnable task) {
     ready.add(task);
+  }
+
+  /** Queues a task that waits for its own writes, which must therefore complete at once. */
+  void readyBlocking(Runnable task) {
+    ready.add(
+        () -> {
+          blocking = true;
+          try {
+            task.run();
+          } finally {
+            blocking = false;
+          }
+        });
+  }
+
+  /** Returns true while a task of {@link #readyBlocking} runs. */
+  boolean isBlocking() {
+    return blocking;
   }
 
   ScheduledTask after(Duration pause, Runnable task) {

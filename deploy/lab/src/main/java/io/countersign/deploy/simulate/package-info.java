@@ -14,6 +14,9 @@
  *   <li>{@code PeopleSimulation} runs a ring of people on the same {@code Site}: {@code Approvers}
  *       decide, {@code Membership} changes the configuration, {@code ReplayingCoordinator} reuses
  *       old approvals, and {@code PeopleChecker} judges each result by a {@code Roster}.
+ *   <li>{@code ReshareSimulation} plays a {@code ReshareScenario} with the shares in a {@code
+ *       ShareFolder} for each device; {@code CrashPoints} kills a node at one persisted step, and
+ *       {@code ReshareChecker} judges records and shares.
  *   <li>{@code InvariantChecker} and the other checkers report violations to {@code Trace}.
  * </ul>
  */

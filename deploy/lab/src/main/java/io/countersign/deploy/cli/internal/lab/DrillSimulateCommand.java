@@ -6,6 +6,7 @@ import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.simulate.Outcome;
 import io.countersign.deploy.simulate.PeopleSimulation;
+import io.countersign.deploy.simulate.ReshareSimulation;
 import io.countersign.deploy.simulate.Runs;
 import io.countersign.deploy.simulate.Simulation;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class DrillSimulateCommand implements Callable<Integer> {
+  private static final long DEFAULT_SEEDS = 100;
   private static final int MOST_THREADS = 256;
 
   /** Maximum number of failing seeds to report. */
@@ -40,11 +42,9 @@ final class DrillSimulateCommand implements Callable<Integer> {
    */
   private static final String LOG_LEVEL = "countersign.log";
 
-  @Option(
-      names = "--seeds",
-      paramLabel = "N",
-      defaultValue = "100",
-      description = "How many runs (default: 100).")
+  @Option(names = "--seeds", paramLabel = "N", description = "How many runs (default: 100).")
+  private @Nullable Long wanted;
+
   private long seeds;
 
   @Option(
@@ -76,6 +76,20 @@ final class DrillSimulateCommand implements Callable<Integer> {
   private boolean people;
 
   @Option(
+      names = "--reshare",
+      description =
+          "Simulate resharing instead: refresh, other devices and thresholds, a device that is away,"
+              + " and one that deals a wrong sub-share.")
+  private boolean reshare;
+
+  @Option(
+      names = "--every-step",
+      description =
+          "With --reshare: kill each role before and after each persisted step, one in each run."
+              + " Seeds then number the steps, and all are run unless --seeds is given.")
+  private boolean everyStep;
+
+  @Option(
       names = "--trace",
       description = "Run one seed, --from, and print what happens, with the virtual time.")
   private boolean trace;
@@ -89,6 +103,11 @@ final class DrillSimulateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    if ((people && reshare) || (everyStep && !reshare)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "choose one of --people, --reshare and --reshare --every-step");
+    }
+    seeds = wanted != null ? wanted : everyStep ? Long.MAX_VALUE : DEFAULT_SEEDS;
     if (seeds < 1 || threads < 1 || threads > MOST_THREADS) {
       throw new CommandFailure(
           ExitCode.LOCAL, "--seeds must be at least 1 and --threads 1 to " + MOST_THREADS);
@@ -96,10 +115,22 @@ final class DrillSimulateCommand implements Callable<Integer> {
     if (System.getProperty(LOG_LEVEL) == null) {
       System.setProperty(LOG_LEVEL, "OFF");
     }
+    if (everyStep) {
+      int steps = ReshareSimulation.steps().size();
+      if (from < 1 || from > steps) {
+        throw new CommandFailure(ExitCode.LOCAL, "with --every-step, --from must be 1 to " + steps);
+      }
+      seeds = Math.min(seeds, steps - from + 1);
+    }
     return (trace ? traced() : many()).code();
   }
 
   private Outcome run(long seed, @Nullable Consumer<String> reader) {
+    if (reshare) {
+      return everyStep
+          ? ReshareSimulation.crash(seed, reader)
+          : ReshareSimulation.run(seed, reader);
+    }
     return people ? PeopleSimulation.run(seed, reader) : Simulation.run(seed, reader);
   }
 
@@ -127,9 +158,15 @@ final class DrillSimulateCommand implements Callable<Integer> {
               runs.signed(),
               runs.broken().size(),
               runs.millis() / 1e3));
-      runs.broken().forEach(broken -> Console.print(broken.shown() + (people ? " --people" : "")));
+      runs.broken().forEach(broken -> Console.print(broken.shown() + options()));
     }
     return runs.broken().isEmpty() ? ExitCode.DONE : ExitCode.INTEGRITY;
+  }
+
+  private String options() {
+    return (people ? " --people" : "")
+        + (reshare ? " --reshare" : "")
+        + (everyStep ? " --every-step" : "");
   }
 
   private void progress(long done) {

@@ -1,0 +1,209 @@
+package io.countersign.deploy.simulate;
+
+import io.countersign.device.ShareSource;
+import io.countersign.device.ShareVault;
+import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.Passphrase;
+import io.countersign.protocol.engine.ScryptCost;
+import io.countersign.protocol.engine.ShareSealing;
+import io.countersign.protocol.engine.VaultKey;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A device's share directory. It is a real temporary directory, so that the device's own code
+ * writes, loads and destroys the files. That code asks for the directory before each operation,
+ * which is when the changes of the last one are reported, and when a killed process is turned away.
+ */
+final class ShareFolder implements AutoCloseable {
+  private static final ScryptCost CHEAPEST = new ScryptCost(14, 8, 1);
+  private static final String SHARE = ".share";
+
+  private final String device;
+  private final Path path;
+  private Map<String, Octets> seen = Map.of();
+  private Consumer<Change> watcher = change -> {};
+
+  /** The files before and after one operation, by name. */
+  record Change(Map<String, Octets> before, Map<String, Octets> after) {
+    /** Returns the names of the files that were written or deleted, in order. */
+    List<String> names() {
+      return Stream.concat(before.keySet().stream(), after.keySet().stream())
+          .filter(name -> !Objects.equals(before.get(name), after.get(name)))
+          .distinct()
+          .sorted()
+          .toList();
+    }
+
+    boolean isOfShares() {
+      return names().get(0).endsWith(SHARE);
+    }
+
+    String shown() {
+      return (after.containsKey(names().get(0)) ? "writing " : "deleting ")
+          + (isOfShares() ? "a share" : "an order's journal");
+    }
+  }
+
+  /** Creates a directory with the given files. */
+  ShareFolder(String device, Map<String, Octets> files) {
+    this.device = device;
+    try {
+      this.path = Files.createTempDirectory("countersign-simulated-");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    files.forEach(this::put);
+    seen = files;
+  }
+
+  /** Returns the files of a device's shares as first dealt. */
+  static Map<String, Octets> dealt(FixtureRing known, String device) {
+    String serial = known.identity(device).publicKey().serial();
+    try (ShareFolder folder = new ShareFolder(device, Map.of());
+        Passphrase passphrase = passphrase();
+        VaultKey sealing = ShareSealing.newVault(passphrase, CHEAPEST, Engines.best())) {
+      for (Ring.KeySet key : known.ring().keysOf(device)) {
+        for (PublicRecord sharing : key.families().values()) {
+          ShareVault.write(folder.path, key.name(), serial, known.share(device, sharing), sealing);
+        }
+      }
+      return folder.files();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Passphrase passphrase() {
+    return Passphrase.of("simulated".getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** Returns one process's access to the directory. */
+  ShareSource source(Ring ring, SimulatedDisk.Mount process) {
+    return new ShareSource() {
+      @Override
+      public ShareVault open() {
+        try (Passphrase passphrase = passphrase()) {
+          return ShareVault.open(path, ring, device, passphrase, Engines.best());
+        }
+      }
+
+      @Override
+      public boolean has(String key, PublicRecord sharing) {
+        return holds(key, sharing);
+      }
+
+      @Override
+      public Optional<Path> folder() {
+        look();
+        return process.isEnded() ? Optional.empty() : Optional.of(path);
+      }
+
+      @Override
+      public VaultKey sealingKey() throws IOException {
+        process.require(true);
+        try (Passphrase passphrase = passphrase()) {
+          return seen.keySet().stream().noneMatch(name -> name.endsWith(SHARE))
+              ? ShareSealing.newVault(passphrase, CHEAPEST, Engines.best())
+              : ShareVault.sealingKey(path, passphrase, Engines.best());
+        }
+      }
+    };
+  }
+
+  void watch(Consumer<Change> changes) {
+    watcher = changes;
+  }
+
+  /** Reports what has changed since the last look. */
+  void look() {
+    Change change = new Change(seen, files());
+    seen = change.after();
+    if (!change.names().isEmpty()) {
+      watcher.accept(change);
+    }
+  }
+
+  /** Leaves a change of shares half done: its last file is not yet written, or only overwritten. */
+  void tear(Change change) {
+    String last = change.names().get(change.names().size() - 1);
+    Octets old = change.before().get(last);
+    if (old == null) {
+      delete(path.resolve(last));
+    } else {
+      put(last, Octets.of(new byte[old.length()]));
+    }
+    seen = files();
+  }
+
+  /** Returns true if all rows of a share are on disk. */
+  boolean holds(String key, PublicRecord sharing) {
+    return ShareVault.has(path, key, sharing);
+  }
+
+  /** Returns the names of the files that belong to none of the given sharings. */
+  List<String> besides(Collection<PublicRecord> sharings) {
+    return files().keySet().stream()
+        .filter(name -> sharings.stream().noneMatch(sharing -> isOf(name, sharing)))
+        .toList();
+  }
+
+  /** Returns true if any file of a share is on disk, whole or not. */
+  boolean hasPartOf(PublicRecord sharing) {
+    return files().keySet().stream().anyMatch(name -> isOf(name, sharing));
+  }
+
+  private static boolean isOf(String file, PublicRecord sharing) {
+    return file.endsWith("-" + sharing.keyId().toString().substring(0, 8) + SHARE);
+  }
+
+  /** Returns the content of all files, by name. */
+  Map<String, Octets> files() {
+    Map<String, Octets> files = new TreeMap<>();
+    try (Stream<Path> all = Files.list(path)) {
+      for (Path file : all.toList()) {
+        files.put(file.getFileName().toString(), Octets.of(Files.readAllBytes(file)));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return files;
+  }
+
+  private void put(String name, Octets content) {
+    try {
+      DurableFiles.create(path.resolve(name), content.toByteArray());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void delete(Path file) {
+    try {
+      Files.delete(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    files().keySet().forEach(name -> delete(path.resolve(name)));
+    delete(path);
+  }
+}
