@@ -345,7 +345,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     RequestCore.Step step = steps.take(stored, input);
     if (step.events().isEmpty()) {
       effects.run(authority.pass(stored, step.effects()));
-      after(stored, step.quorumView());
+      after(stored, step);
       then.accept(stored);
       return Effect().none();
     }
@@ -390,7 +390,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
             (RequestState after) -> {
               count(events, after);
               effects.run(authority.pass(after, step.effects()));
-              after(after, step.quorumView());
+              after(after, step);
               then.accept(after);
             })
         .thenUnstashAll();
@@ -405,9 +405,14 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     parts.counters().stored(events, after, Duration.between(acceptedAt, now));
   }
 
-  private void after(RequestState stored, QuorumView quorumView) {
+  /** Around a resharing, the step may have seen another epoch, with other device indices. */
+  private void after(RequestState stored, RequestCore.Step step) {
+    RequestState current = current(stored);
+    boolean sameEpoch =
+        current.isEmpty()
+            || current.resolved().record().epoch() == step.stored().resolved().record().epoch();
     boolean wasApproved = shown.isApproved();
-    shown.tell(stored, steps.progress(), quorumView);
+    shown.tell(current, steps.progress(), sameEpoch ? step.quorumView() : steps.quorumView(current));
     waiters.answer(stored.isEnded() || (shown.isApproved() && !wasApproved), () -> found(stored));
     steps.armTimer(waiters.next());
   }

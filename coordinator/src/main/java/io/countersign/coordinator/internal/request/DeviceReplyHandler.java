@@ -135,7 +135,7 @@ final class DeviceReplyHandler {
         && !chaining.hops().isEmpty()) {
       step.note(reason);
       SerialRound.onAccusation(step, device, chaining);
-    } else if (refusal.check().equals("epoch:ended") && isBeingReshared(step)) {
+    } else if (refusal.check().equals("header:epoch") && isBeingReshared(step)) {
       Attempts.fail(step, reason, List.of(), List.of());
     } else if (refusal.code() == Refusal.Code.ATTEMPT_USED) {
       onUsed(step, name, reason);

@@ -70,6 +70,17 @@ class ResharedKeyTest {
   }
 
   @Test
+  void aDeviceThatIsAnEpochAheadDoesNotRest() {
+    begin("parallel", 1, 2);
+    new TestPeople(made).take(ring, RingChange.of(ring).refresh(TestRing.MAIN));
+
+    bench.refuse("device-1", Refusal.of(Refusal.Code.NOT_READY, "header:epoch", "it has ended"));
+
+    assertThat(bench.stored.attempts()).isEqualTo(2);
+    assertThat(bench.view().signers()).containsExactly("device-1", "device-2");
+  }
+
+  @Test
   void aSignedRequestKeepsItsSignersWhenItIsReplayedInALaterEpoch() {
     begin("serial", 2, 3);
     finish();
