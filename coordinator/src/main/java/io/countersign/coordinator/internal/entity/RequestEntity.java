@@ -21,7 +21,6 @@ import io.countersign.coordinator.internal.event.AuditEntries;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.request.Decisions;
-import io.countersign.coordinator.internal.request.QuorumView;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.request.RequestEffect;
 import io.countersign.coordinator.internal.request.RequestInput;
@@ -412,7 +411,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         current.isEmpty()
             || current.resolved().record().epoch() == step.stored().resolved().record().epoch();
     boolean wasApproved = shown.isApproved();
-    shown.tell(current, steps.progress(), sameEpoch ? step.quorumView() : steps.quorumView(current));
+    shown.tell(
+        current, steps.progress(), sameEpoch ? step.quorumView() : steps.quorumView(current));
     waiters.answer(stored.isEnded() || (shown.isApproved() && !wasApproved), () -> found(stored));
     steps.armTimer(waiters.next());
   }

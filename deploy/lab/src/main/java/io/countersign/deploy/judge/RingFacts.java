@@ -23,8 +23,8 @@ record RingFacts(
     Map<String, Integer> quorums) {
   /** Ends the message for a history that the judge would misjudge. */
   static final String LIMIT =
-      "the judge knows only a ring with a single record of version 1, as 'drill chaos' creates it."
-          + " Check other rings with 'audit verify' and 'verify --evidence'";
+      "the judge knows only a ring with a single record of version 1, as 'drill chaos' creates it,"
+          + " and so no people and no resharing. Check other rings with 'audit verify' and 'verify --evidence'";
 
   /** A card holder registered at one device. */
   record Agent(String name, String device, PublicKey card) {}

@@ -1,0 +1,32 @@
+package io.countersign.deploy.simulate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Simulates a few resharings. {@code reshare-simulate.sh} runs every crash point, and seeds. */
+@Tag("simulation")
+class ReshareSimulationTest {
+  private final List<String> lines = new ArrayList<>();
+
+  @Test
+  void aTargetThatIsKilledWhileItWritesItsShareLeavesOneEpoch() {
+    Outcome outcome =
+        ReshareSimulation.crash(
+            ReshareScenario.REFRESH, "dolomite while writing a share #1", lines::add);
+
+    assertThat(outcome.broken()).isEmpty();
+    assertThat(lines).anyMatch(line -> line.contains("main is 3-of-4 in epoch 2"));
+  }
+
+  @Test
+  void aRequestThatWaitsWhileTheThresholdChangesIsSigned() {
+    Outcome outcome = ReshareSimulation.run(1, lines::add);
+
+    assertThat(outcome.broken()).isEmpty();
+    assertThat(lines).anyMatch(line -> line.contains("swa is 3-of-3"));
+  }
+}
