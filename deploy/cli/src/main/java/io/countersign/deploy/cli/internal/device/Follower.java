@@ -36,6 +36,7 @@ final class Follower {
   private final RingUpdater updater;
   private final Goal goal;
   private final Map<String, String> said = new HashMap<>();
+  private final Map<String, String> phases = new HashMap<>();
 
   /**
    * The end of an order.
@@ -102,7 +103,7 @@ final class Follower {
         if (view.record() > updater.ring().sequence()) {
           updater.fetch();
         }
-        goal.orders(view).forEach(order -> say(order.key(), order.text()));
+        goal.orders(view).forEach(order -> progress(order, late));
         askToUnlock(view, late);
         if (late || done.test(view)) {
           return view;
@@ -141,6 +142,14 @@ final class Follower {
                         "the approvers of key %s must unlock it: request %s"
                             .formatted(key, request.id())));
       }
+    }
+  }
+
+  /** Reports each phase once, and what blocks an order or holds it up when the time is over. */
+  private void progress(CustodyView.Order order, boolean late) {
+    boolean newPhase = !order.phase().equals(phases.put(order.key(), order.phase()));
+    if (newPhase || late || order.blocked() || !order.culprits().isEmpty()) {
+      say(order.key(), "key " + order.key() + ", " + order.text());
     }
   }
 

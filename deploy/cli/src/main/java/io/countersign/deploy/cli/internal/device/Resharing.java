@@ -113,6 +113,8 @@ final class Resharing {
               Console.say(
                   "no supervisor runs, so start %s yourself: countersign node run --conf %s/node.conf"
                       .formatted(name, place)));
+    } else if (!installed.isEmpty()) {
+      Console.say("the supervisor starts them; until they answer, they are reported as down");
     }
   }
 }
