@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.CardException;
+import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.internal.Cryptoki;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,7 +76,22 @@ class TokenTest {
   static final class OnToken {
     private OnToken() {}
 
+    private static void keepsAPassphrase() {
+      TokenSecret secret = new TokenSecret("pkcs11:token=t;object=shares?module-path=" + SOFTHSM);
+      byte[] pin = {'1', '2', '3', '4'};
+      secret.create(pin, new byte[] {7, 8, 9});
+      secret.create(pin, new byte[] {1});
+      try (Passphrase read = secret.read(pin)) {
+        assertThat(read.copy()).containsExactly(7, 8, 9);
+      }
+      assertThatThrownBy(() -> secret.read(new byte[] {'4', '3', '2', '1'}))
+          .hasMessageContaining("wrong PIN");
+      secret.destroy(pin);
+      assertThatThrownBy(() -> secret.read(pin)).hasMessageContaining("no object 'shares'");
+    }
+
     public static void main(String[] arguments) throws GeneralSecurityException, IOException {
+      keepsAPassphrase();
       CardLocation location = CardLocation.parse("pkcs11:token=t?module-path=" + SOFTHSM);
       location.create("ada", "1234".toCharArray()).close();
       assertThatThrownBy(() -> location.open("", "4321".toCharArray()))

@@ -220,7 +220,8 @@ final class ApiFixture {
             evidence.isEmpty() ? "GET" : "POST",
             target,
             hash);
-    String body = evidence.isEmpty() ? "" : "{\"evidence\": \"" + evidence + "\"}";
+    String body =
+        evidence.isEmpty() ? "" : "{\"evidence\": \"" + evidence.replace("\"", "\\\"") + "\"}";
     return send(client, call.method(), target, body, call.sign(serial, card));
   }
 
