@@ -73,7 +73,7 @@ public final class FurtherKeysReader {
     if (!name.equals(ring.name())) {
       problems.add("ring: the file is not for ring " + ring.name());
     }
-    if (hasSeveralOwners() && !keyFields.namesAgents()) {
+    if ((hasSeveralOwners() || hasOutsiders()) && !keyFields.namesAgents()) {
       problems.add(
           "keys: agents is missing: this ring's keys have different approvers, so list"
               + " who may approve for the new ones");
@@ -143,6 +143,16 @@ public final class FurtherKeysReader {
                     .flatMap(device -> ring.agentsOf(device.name()).stream())
                     .filter(agent -> ring.policy().equals(AccessPolicy.NONE) || couldOwn(agent))
                     .anyMatch(agent -> !agent.keys().contains(key.name())));
+  }
+
+  /** Returns true if some person has no say in the admin key, as a tenant's people have none. */
+  private boolean hasOutsiders() {
+    return ring.policy().people().stream()
+        .map(person -> ring.registrations(person.name()))
+        .anyMatch(
+            all ->
+                all.stream()
+                    .allMatch(one -> couldOwn(one) && !one.keys().contains(RingRecord.SWA)));
   }
 
   /** Returns false for those whose keys are limited for another reason than ownership. */

@@ -10,6 +10,7 @@ import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.device.DeviceLog;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.io.DurableFiles;
@@ -37,11 +38,25 @@ public final class PartyFiles {
    * Generates a party's keys. The TLS certificate carries the identity key's proof of possession.
    *
    * @param hosts additional names for the TLS certificate
+   * @param brought the file of an identity key to use instead of a new one
    */
   public static void createKeys(
-      String name, List<String> hosts, Path keys, Instant now, Duration validity)
+      String name,
+      List<String> hosts,
+      Path keys,
+      Optional<Path> brought,
+      Instant now,
+      Duration validity)
       throws IOException {
     PartyKeys.create(name, hosts, keys, now, validity, new SecureRandom());
+    if (brought.isPresent()) {
+      byte[] pem = SecretFile.read(brought.get());
+      try {
+        DurableFiles.replace(keys.resolve("identity.pem"), pem);
+      } finally {
+        Arrays.fill(pem, (byte) 0);
+      }
+    }
     char[] passphrase = Secrets.chars(keys.resolve("tls.passphrase"));
     try (IdentitySigner identity = identity(keys)) {
       SelfSigned tls =

@@ -12,6 +12,7 @@ import io.countersign.deploy.ceremony.SeatProcess;
 import io.countersign.deploy.ceremony.TypedAnswer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.member.DeviceJoin;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
@@ -43,19 +44,28 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign join}: takes part in a ceremony from a party's own machine. */
+/**
+ * {@code countersign join}: takes part in a ceremony from a party's own machine, or brings a new
+ * device into a running ring.
+ */
 @Command(
     name = "join",
     description = {
-      "Take part in a ceremony from this machine.",
-      "The command generates the party's keys here, shows the roster's fingerprint for"
+      "Take part in a ceremony, or join a running ring as a device.",
+      "In a ceremony, the command generates the party's keys here, shows the roster's fingerprint for"
           + " confirmation, and runs until the ring is created. After an interruption, run the"
           + " same command to resume.",
       "Where the Debian package is installed, 'sudo countersign join' installs a node as the"
           + " user countersign, where the systemd unit countersign@NAME looks for it.",
+      "A new device of a running ring runs it twice: with --device, which writes a join request"
+          + " for 'admin add-device' or 'admin replace-device', and then with the welcome file"
+          + " that the administrator returns. See docs/devices.md.",
       "Example: countersign join --plan HASH --seat amber --table 192.0.2.7:7400",
+      "Example: countersign join --device garnet --address host7.example.org:7100",
+      "Example: countersign join garnet.welcome --fingerprint HEX",
       "Exit codes: 0 the party is installed; 1 usage or local error; 3 a person stopped"
-          + " the ceremony; 6 a party violated the protocol and is named."
+          + " the ceremony; 6 a party violated the protocol and is named, or the welcome file is damaged or"
+          + " of another ring."
     },
     mixinStandardHelpOptions = true)
 public final class JoinCommand implements Callable<Integer> {
@@ -71,11 +81,14 @@ public final class JoinCommand implements Callable<Integer> {
 
   @Mixin private HomeOptions place = new HomeOptions();
   @Mixin private RosterOptions roster = new RosterOptions();
+  @Mixin private DeviceJoin device = new DeviceJoin();
 
   @Parameters(
       arity = "0..1",
       paramLabel = "PLAN",
-      description = "The plan that 'countersign ceremony plan FILE --output PLAN' wrote for all.")
+      description =
+          "The plan that 'countersign ceremony plan FILE --output PLAN' wrote for all;"
+              + " or a new device's welcome file.")
   private Optional<Path> file = Optional.empty();
 
   @Option(
@@ -86,7 +99,6 @@ public final class JoinCommand implements Callable<Integer> {
 
   @Option(
       names = "--seat",
-      required = true,
       split = ",",
       paramLabel = "NAME",
       description =
@@ -95,7 +107,6 @@ public final class JoinCommand implements Callable<Integer> {
 
   @Option(
       names = "--table",
-      required = true,
       paramLabel = "HOST:PORT",
       description = "Address of the relay ('countersign ceremony table').")
   private String table = "";
@@ -118,6 +129,16 @@ public final class JoinCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     FastPrimitives.install();
+    boolean ceremony = hash.isPresent() || !names.isEmpty() || !table.isEmpty();
+    if (!ceremony && (device.isAsked() || (file.isPresent() && DeviceJoin.isWelcome(file.get())))) {
+      return device.run(place, file, made);
+    }
+    if (names.isEmpty() || table.isEmpty() || device.isAsked()) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(),
+          "for a ceremony, give --seat and --table; or else, for a new device of a running ring,"
+              + " --device and --address, or its welcome file");
+    }
     if (file.isPresent() == hash.isPresent()) {
       throw new CommandFailure(
           ExitCode.LOCAL, "name the plan once: either its file, or its hash with --plan");

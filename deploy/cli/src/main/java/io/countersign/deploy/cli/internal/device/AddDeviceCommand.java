@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.member.JoinOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.protocol.evidence.Ring;
@@ -20,8 +21,10 @@ import picocli.CommandLine.Parameters;
     description = {
       "Add signing devices, and give them shares.",
       "In a local ring the command creates and starts them, with a guard, a message server and"
-          + " machine approvers if the other devices have those. See docs/devices.md.",
+          + " machine approvers if the other devices have those. For a device on another"
+          + " machine it writes a welcome file, and then waits for the device. See docs/devices.md.",
       "Example: countersign admin add-device dolomite emerald --threshold 3",
+      "Example: countersign admin add-device garnet.join --approvers ada,ben",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -29,8 +32,13 @@ public final class AddDeviceCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ChangeOptions change = new ChangeOptions();
   @Mixin private HolderOptions holders = new HolderOptions();
+  @Mixin private JoinOptions join = new JoinOptions();
 
-  @Parameters(paramLabel = "NAME", arity = "1..*", description = "The new devices.")
+  @Parameters(
+      paramLabel = "NAME",
+      arity = "1..*",
+      description =
+          "The new devices: names in a local ring, or else the files that 'countersign join --device' wrote.")
   private List<String> named = List.of();
 
   @Option(
@@ -58,7 +66,7 @@ public final class AddDeviceCommand implements Callable<Integer> {
       Ring ring = updater.ring();
       Resharing resharing = new Resharing(updater, options, holders);
       List<Ring.KeySet> keys = noKey ? List.of() : resharing.keys(keyNames, keyNames.isEmpty());
-      List<String> joining = named.stream().distinct().toList();
+      List<String> joining = resharing.newcomers(named, join);
       for (String name : joining) {
         resharing.admit(name, Order.devices(ring, ring.swa()).get(0));
       }

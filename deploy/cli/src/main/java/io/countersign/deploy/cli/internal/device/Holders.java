@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,8 +70,16 @@ final class Holders {
         .toList();
   }
 
-  /** Returns the device's machines that have a rule for the key, or need none. */
+  /**
+   * Returns the device's machines that have a rule for the key, or need none. Another owner's key
+   * that only people approve for gets no machine by default.
+   */
   private Stream<String> machines(Ring.KeySet key, String device) {
+    if (ring.settings(key.name()).ownerConsent()
+        && Roster.of(ring.configuration()).entitled(key.name()).stream()
+            .allMatch(agent -> agent.node().isEmpty())) {
+      return Stream.empty();
+    }
     Predicate<AccessPolicy.Machine> allows =
         machine -> machine.rules().stream().anyMatch(rule -> rule.allowsKey(key.name()));
     return Stream.concat(

@@ -46,6 +46,9 @@ final class Order {
   /** Lists a new device, with no share yet and a guard like that of {@code model}. */
   Order register(NewDevice device, String model) {
     device.parties().forEach(change::put);
+    if (!device.origin().isEmpty()) {
+      change.custody(all -> all.with(new Custody.Origin(device.name(), device.origin())));
+    }
     for (NewDevice.Machine machine : device.machines()) {
       change.put(machine.entry()).policy(policy -> policy.with(machine.policy()));
     }

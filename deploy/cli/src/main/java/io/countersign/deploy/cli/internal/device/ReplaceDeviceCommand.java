@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.member.JoinOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.policy.Names;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Parameters;
       "Replace a dead, stolen or old signing device.",
       "The new device gets a share of each of its keys, the admin key included, and the old one is"
           + " revoked. The old device is not needed while enough others work. In a local ring the"
-          + " command creates and starts the new one.",
+          + " command creates and starts the new one; for another machine it writes a welcome file.",
       "Example: countersign admin replace-device amber --with garnet",
       ChangeOptions.EXITS
     },
@@ -28,6 +29,7 @@ public final class ReplaceDeviceCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ChangeOptions change = new ChangeOptions();
   @Mixin private HolderOptions holders = new HolderOptions();
+  @Mixin private JoinOptions join = new JoinOptions();
 
   @Parameters(paramLabel = "OLD", description = "The device to replace.")
   private String old = "";
@@ -36,20 +38,22 @@ public final class ReplaceDeviceCommand implements Callable<Integer> {
       names = "--with",
       required = true,
       paramLabel = "NEW",
-      description = "The name of the new device.")
-  private String with = "";
+      description =
+          "The new device: a name in a local ring, or else the file that 'countersign join --device' wrote.")
+  private String typed = "";
 
   @Option(names = "--revoke-now", description = RemoveDeviceCommand.REVOKE_NOW)
   private boolean now;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (old.equals(with)) {
-      throw Names.mistake("a device never gets new keys: give its replacement another name");
-    }
     try (RingUpdater updater = RingUpdater.open(options, change)) {
       Resharing resharing = new Resharing(updater, options, holders);
       List<String> leaving = List.of(resharing.device(old));
+      String with = resharing.newcomers(List.of(typed), join).get(0);
+      if (old.equals(with)) {
+        throw Names.mistake("a device never gets new keys: give its replacement another name");
+      }
       resharing.admit(with, old);
       resharing.order().replace(old, with);
       resharing.retire(leaving, now);

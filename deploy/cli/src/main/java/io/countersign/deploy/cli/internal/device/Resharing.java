@@ -2,7 +2,9 @@ package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.member.JoinOptions;
 import io.countersign.deploy.cli.internal.member.LocalDevices;
+import io.countersign.deploy.cli.internal.member.RemoteDevices;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -22,11 +24,14 @@ final class Resharing {
   private final HolderOptions holders;
   private final LocalDevices local;
   private final Order order;
+  private final RingOptions options;
+  private RemoteDevices remote = RemoteDevices.NONE;
 
   Resharing(RingUpdater updater, RingOptions options, HolderOptions holders) {
     this.updater = updater;
     this.ring = updater.ring();
     this.holders = holders;
+    this.options = options;
     this.local = new LocalDevices(ring, options.home());
     this.order = new Order(ring, holders);
   }
@@ -51,12 +56,24 @@ final class Resharing {
         ring, "device", typed, ring.parties(Role.DEVICE).stream().map(Ring.Party::name).toList());
   }
 
-  /** Creates a device like {@code model} and puts it into the order, unless the ring has it. */
+  /** Reads the join requests among the arguments, and returns the names of all the new devices. */
+  List<String> newcomers(List<String> typed, JoinOptions join) throws IOException {
+    remote = RemoteDevices.read(typed, ring, join, options);
+    return remote.names();
+  }
+
+  /**
+   * Puts a device like {@code model} into the order, unless the ring has it. Without a join
+   * request, it is created here.
+   */
   void admit(String name, String model) throws IOException {
     if (ring.inForce(Role.DEVICE).stream().noneMatch(device -> device.name().equals(name))) {
       holders.approvers().forEach(approver -> Names.approver(ring, approver));
       order.register(
-          local.create(name, model, holders.approvers().isEmpty(), Clock.systemUTC().instant()),
+          remote.has(name)
+              ? remote.device(name, ring, model)
+              : local.create(
+                  name, model, holders.approvers().isEmpty(), Clock.systemUTC().instant()),
           model);
     }
   }
@@ -89,9 +106,13 @@ final class Resharing {
   int run(List<Ring.KeySet> keys, List<String> joining, List<String> leaving, String ordered)
       throws IOException, InterruptedException {
     List<String> names = keys.stream().map(Ring.KeySet::name).toList();
-    if (!joining.isEmpty()) {
-      updater.whenSigned(this::install);
-    }
+    updater.whenSigned(
+        () -> {
+          if (!joining.stream().allMatch(remote::has)) {
+            install();
+          }
+          remote.welcome(updater, options.home());
+        });
     updater.whenActive(
         () -> {
           new Follower(updater, new Follower.Goal(names, joining, leaving)).follow();

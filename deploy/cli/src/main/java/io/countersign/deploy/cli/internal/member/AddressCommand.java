@@ -63,7 +63,7 @@ public final class AddressCommand implements Callable<Integer> {
       updater.whenSigned(
           () -> {
             Welcome welcome = Welcome.of(updater.session(), updater.folder());
-            Handover.write(welcome, file, updater.ring()).forEach(updater::report);
+            Handover.write(welcome, file, updater.ring(), "node install").forEach(updater::report);
             new Installer(options.home(), welcome, updater.ring()).updateParties(Map.of());
           });
       return updater.apply(

@@ -7,14 +7,12 @@ import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.local.internal.PartyFiles;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -39,24 +38,7 @@ final class Handover {
               + " instead of a file.")
   private boolean local;
 
-  @Option(
-      names = {"-o", "--output"},
-      paramLabel = "FILE",
-      description = "The welcome file for the party (default: NAME.welcome).")
-  private String output = "";
-
-  @Option(
-      names = "--words",
-      paramLabel = "WORDS",
-      split = ",",
-      description = "The words that each join request must have (default: a prompt).")
-  private List<String> words = List.of();
-
-  @Option(
-      names = "--accept-enrolments",
-      description =
-          "Do not compare words. Use this only if you created the join requests yourself.")
-  private boolean accept;
+  @Mixin private JoinOptions join = new JoinOptions();
 
   boolean isLocal() {
     return local;
@@ -68,31 +50,15 @@ final class Handover {
     for (String file : files) {
       requests.add(JoinRequest.read(Path.of(file)));
     }
-    if (!words.isEmpty() && !words.equals(requests.stream().map(JoinRequest::words).toList())) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY,
-          "the join request has other words than --words, so nothing was changed: get the file"
-              + " again from its maker");
-    }
-    BufferedReader answers = WordsPrompt.answers(nonInteractive);
-    for (JoinRequest request : requests) {
-      if (words.isEmpty() && !PartyChanges.isListed(ring, request)) {
-        confirm(request, answers);
-      }
-    }
+    join.confirm(
+        requests.stream()
+            .map(
+                one ->
+                    new JoinOptions.Claim(
+                        one.name(), one.words(), PartyChanges.isListed(ring, one)))
+            .toList(),
+        nonInteractive);
     return requests;
-  }
-
-  /** A join request proves possession of its keys, but not whose they are. */
-  private void confirm(JoinRequest request, BufferedReader answers) throws IOException {
-    Console.say(
-        "The join request of %s has the words: %s".formatted(request.name(), request.words()));
-    if (!accept && !WordsPrompt.confirms("the maker of " + request.name(), answers)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "the join request of %s is not confirmed, so nothing was changed: answer yes, or give --words or --accept-enrolments"
-              .formatted(request.name()));
-    }
   }
 
   /**
@@ -134,9 +100,9 @@ final class Handover {
       Path into,
       NodeSettings settings) {
     Optional<OutputFile> file =
-        local && output.isEmpty()
+        local && join.output().isEmpty()
             ? Optional.empty()
-            : Optional.of(output(output, requests.get(0).name(), files, options));
+            : Optional.of(output(join.output(), requests.get(0).name(), files, options));
     Map<String, String> apis = new LinkedHashMap<>();
     requests.stream()
         .filter(request -> !request.api().isEmpty())
@@ -145,7 +111,7 @@ final class Handover {
         () -> {
           Welcome welcome = Welcome.of(updater.session(), updater.folder()).withApis(apis);
           if (file.isPresent()) {
-            write(welcome, file.get(), updater.ring()).forEach(updater::report);
+            write(welcome, file.get(), updater.ring(), "node install").forEach(updater::report);
           }
           if (local) {
             updater.report(
@@ -168,20 +134,24 @@ final class Handover {
     return file;
   }
 
-  private static boolean isWelcome(Octets start) {
+  static boolean isWelcome(Octets start) {
     return new String(start.toByteArray(), StandardCharsets.US_ASCII)
         .contains("\"" + Welcome.TYPE + "\"");
   }
 
-  /** Writes a welcome file, says how to use it, and returns the fields of the JSON result. */
-  static Map<String, Object> write(Welcome welcome, OutputFile file, Ring ring)
+  /**
+   * Writes a welcome file, says how to use it, and returns the fields of the JSON result.
+   *
+   * @param command the command that reads it on the other machine
+   */
+  static Map<String, Object> write(Welcome welcome, OutputFile file, Ring ring, String command)
       throws InterruptedException {
     String fingerprint = ring.genesis().hex();
     file.write(welcome.encoded(), Handover::isWelcome);
 
     Console.say(
-        "%s is public. On the other machine, run: countersign node install %s --fingerprint %s"
-            .formatted(file, file, fingerprint));
+        "%s is public. On the other machine, run: countersign %s %s --fingerprint %s"
+            .formatted(file, command, file, fingerprint));
     return Map.of("welcome", file.toString(), "fingerprint", fingerprint);
   }
 

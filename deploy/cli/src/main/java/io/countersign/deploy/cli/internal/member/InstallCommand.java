@@ -58,6 +58,15 @@ public final class InstallCommand implements Callable<Integer> {
   @SuppressWarnings("unused")
   private boolean nonInteractive;
 
+  public InstallCommand() {}
+
+  /** Prepares the second step of {@code countersign join}. */
+  InstallCommand(HomeOptions options, Path file, String fingerprint) {
+    this.options = options;
+    this.file = file;
+    this.fingerprint = fingerprint;
+  }
+
   @Override
   public Integer call() throws IOException {
     Welcome welcome = Welcome.read(file).withApis(apis);
@@ -79,7 +88,7 @@ public final class InstallCommand implements Callable<Integer> {
     if (installed.isEmpty() && known.isEmpty()) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "record %s of ring %s lists no party whose keys are in %s: run this where you ran 'countersign node new', with a welcome file from after the party was added"
+          "record %s of ring %s lists no party whose keys are in %s: run this where you ran 'countersign node new' or 'join --device', with a welcome file from after the party was added"
               .formatted(ring.sequence(), ring.name(), options.home()));
     }
     List<String> updated = installer.updateParties(apis);

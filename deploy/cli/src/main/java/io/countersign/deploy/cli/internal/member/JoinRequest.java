@@ -77,7 +77,7 @@ record JoinRequest(int v, RingRecord.PartyEntry party, String api) {
     }
   }
 
-  private static JoinRequest verified(String text) {
+  static JoinRequest verified(String text) {
     Jws jws = Jws.parse(text, TYPE, MAX_CHARS);
     byte[] payload = jws.payload().toByteArray();
     Json.version(CHECK, payload, VERSION);

@@ -89,7 +89,7 @@ public final class LocalDevices {
         machines.add(machine(name, name + "-" + (machines.size() + 1), like, now));
       }
     }
-    return new NewDevice(name, parties, device.api(), machines);
+    return new NewDevice(name, parties, device.api(), machines, List.of());
   }
 
   private void requireLocal() {
@@ -98,7 +98,7 @@ public final class LocalDevices {
             one -> one.address().startsWith("127.") && folder.nodeNames().contains(one.name()))) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "ring %s is not a local ring in %s, so a new device cannot be created here: see docs/devices.md"
+          "ring %s is not a local ring in %s, so a new device cannot be created here: run 'countersign join --device NAME' on its machine, and give the file NAME.join instead of the name"
               .formatted(ring.name(), home));
     }
   }
@@ -111,12 +111,7 @@ public final class LocalDevices {
               .formatted(LONGEST_NAME, Name.printable(name)));
     }
     for (String taken : List.of(name, name + Ring.MESSAGE_SERVER_SUFFIX, AGENTS_PREFIX + name)) {
-      if (ring.party(taken).isPresent() || ring.agent(taken).isPresent()) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
-            "the ring has or had a member %s, and a name is never used again: choose another"
-                .formatted(taken));
-      }
+      PartyChanges.requireUnused(ring, taken);
     }
   }
 

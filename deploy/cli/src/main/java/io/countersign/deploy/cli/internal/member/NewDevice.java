@@ -10,12 +10,18 @@ import java.util.List;
  * @param parties the device, and its message server and agents' node if it has them
  * @param guard where it listens for heartbeats; empty if it has no guard
  * @param machines the approvers on its agents' node
+ * @param origin its manufacturer's certificates, DER in hex; empty if it has none
  */
 public record NewDevice(
-    String name, List<RingRecord.PartyEntry> parties, String guard, List<Machine> machines) {
+    String name,
+    List<RingRecord.PartyEntry> parties,
+    String guard,
+    List<Machine> machines,
+    List<String> origin) {
   public NewDevice {
     parties = List.copyOf(parties);
     machines = List.copyOf(machines);
+    origin = List.copyOf(origin);
   }
 
   /** A new machine approver: its registration, without any right yet, and its rules. */

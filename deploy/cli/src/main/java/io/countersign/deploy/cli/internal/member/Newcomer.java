@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A party whose keys are made but not installed yet.
@@ -59,6 +60,16 @@ record Newcomer(Path path) {
    * record may already list them.
    */
   String create(Role role, String address, String api, Instant now) throws IOException {
+    return create(role, address, api, Optional.empty(), now);
+  }
+
+  /**
+   * Like {@link #create(Role, String, String, Instant)}.
+   *
+   * @param brought the file of an identity key to use instead of a new one
+   */
+  String create(Role role, String address, String api, Optional<Path> brought, Instant now)
+      throws IOException {
     JoinRequest.requireAddresses(role, address, api);
     String name = String.valueOf(path.getFileName());
     if (!exists()) {
@@ -67,6 +78,7 @@ record Newcomer(Path path) {
           name,
           role == Role.COORDINATOR ? List.of(Endpoint.parse(api).host()) : List.of(),
           PrivateFiles.folder(keys()),
+          brought,
           now,
           VALIDITY);
       PrivateFiles.sync(keys());

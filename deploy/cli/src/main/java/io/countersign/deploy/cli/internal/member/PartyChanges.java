@@ -31,6 +31,14 @@ final class PartyChanges {
         .isPresent();
   }
 
+  /** Refuses a name that a party or an approver has or had. */
+  static void requireUnused(Ring ring, String name) {
+    require(
+        ring.party(name).isEmpty() && ring.agent(name).isEmpty(),
+        "the ring has or had a member %s, and a name is never used again: choose another"
+            .formatted(name));
+  }
+
   private static Optional<RingRecord.PartyEntry> entry(Ring ring, String name) {
     return ring.record().parties().stream().filter(entry -> entry.name().equals(name)).findFirst();
   }

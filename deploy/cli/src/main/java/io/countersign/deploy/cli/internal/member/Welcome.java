@@ -43,6 +43,7 @@ record Welcome(
   private static final int VERSION = 1;
   static final String TYPE = "countersign-welcome";
   private static final int MAX_CHARS = EvidenceFile.MAX_OCTETS;
+  private static final int START_BYTES = 4096;
 
   /** Collects what a requester and the nodes on its machine know. */
   static Welcome of(Session session, RingFolder folder) throws IOException {
@@ -76,6 +77,18 @@ record Welcome(
     Map<String, String> all = new LinkedHashMap<>(apis);
     all.putAll(more);
     return new Welcome(v, type, records, all, guards);
+  }
+
+  /** Returns a copy with further or other heartbeat addresses. */
+  Welcome withGuards(Map<String, String> more) {
+    Map<String, String> all = new TreeMap<>(guards);
+    all.putAll(more);
+    return new Welcome(v, type, records, apis, all);
+  }
+
+  /** Returns as much of a file as shows its type. */
+  static Octets start(Path file) throws IOException {
+    return Octets.of(TextFile.bytes(file, START_BYTES));
   }
 
   Octets encoded() {

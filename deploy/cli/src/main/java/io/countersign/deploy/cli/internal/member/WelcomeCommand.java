@@ -41,7 +41,8 @@ public final class WelcomeCommand implements Callable<Integer> {
       // The coordinator may be unreachable just because it lacks this file.
       RecordSync.refresh(session);
       Map<String, Object> result =
-          Handover.write(Welcome.of(session, options.existing()), file, session.ring());
+          Handover.write(
+              Welcome.of(session, options.existing()), file, session.ring(), "node install");
       if (options.json()) {
         Console.json(result);
       }

@@ -56,6 +56,11 @@ public final class AddAgentCommand implements Callable<Integer> {
   private List<String> keys = new ArrayList<>();
 
   @Option(
+      names = "--no-key",
+      description = "Give these people no right yet, for a key that is still to be added.")
+  private boolean noKey;
+
+  @Option(
       names = "--title",
       paramLabel = "TEXT",
       description = "A person's title, which other approvers see.")
@@ -110,7 +115,9 @@ public final class AddAgentCommand implements Callable<Integer> {
             .filter(name -> !names.contains(name))
             .forEach(leaving::add);
       }
-      RingChange made = new ApproverChanges(ring).revoke(leaving).add(files, post, until).change();
+      ApproverChanges changes = new ApproverChanges(ring).revoke(leaving);
+      RingChange made =
+          (noKey ? changes.withoutRights() : changes).add(files, post, until).change();
       node.ifPresent(
           host ->
               updater.whenSigned(
@@ -119,11 +126,20 @@ public final class AddAgentCommand implements Callable<Integer> {
                           "next, where %s runs: countersign node configure %s --card FILE --pin-file FILE"
                               .formatted(host, host))));
       return enrolment.enrol(
-          updater, options, paths, files, made, String.join(", ", names) + " can approve");
+          updater,
+          options,
+          paths,
+          files,
+          made,
+          String.join(", ", names) + (noKey ? " can be named for a key" : " can approve"));
     }
   }
 
   private ApproverChanges.Post post() {
+    if (noKey && (!keys.isEmpty() || localClass.isPresent() || node.isPresent())) {
+      throw Names.mistake(
+          "--no-key is for people, and goes with none of --key, --class and --node");
+    }
     if (node.isPresent() != rules.isPresent()) {
       throw Names.mistake("a machine needs both --node and --rules; a person needs neither");
     }

@@ -26,6 +26,7 @@ import java.util.Set;
 final class ApproverChanges {
   private final Ring ring;
   private final RingChange change;
+  private boolean withRights = true;
 
   /**
    * Where an approver serves.
@@ -50,6 +51,12 @@ final class ApproverChanges {
 
   RingChange change() {
     return change;
+  }
+
+  /** Makes {@link #add} register approvers at their devices without giving them any key. */
+  ApproverChanges withoutRights() {
+    withRights = false;
+    return this;
   }
 
   /** Returns true if the ring has this card under this name. */
@@ -104,7 +111,7 @@ final class ApproverChanges {
     requireHeld(post.keys().isEmpty() ? List.of() : keys, devices);
     long end = known.map(Ring.Agent::notAfter).orElse(until.getEpochSecond());
     for (String device : devices) {
-      Set<String> rights = new HashSet<>(keys);
+      Set<String> rights = new HashSet<>(withRights ? keys : List.of());
       ring.agent(name, device).ifPresent(before -> rights.addAll(before.keys()));
       register(
           new RingRecord.AgentEntry(
@@ -187,11 +194,12 @@ final class ApproverChanges {
         ring.agent(entry.name(), entry.device())
             .map(old -> Names.heldBy(ring, entry.device(), old.keys()))
             .orElse(List.of());
-    if (!before.equals(entry.keys())) {
+    boolean isNew = ring.agent(entry.name(), entry.device()).isEmpty();
+    if (!before.equals(entry.keys()) || (isNew && !withRights)) {
       change.put(entry);
-    } else if (ring.agent(entry.name(), entry.device()).isEmpty()) {
+    } else if (isNew) {
       throw Names.mistake(
-          "%s would approve for no key at %s: leave out that device, or name one of its keys"
+          "%s would approve for no key at %s: leave out that device, name one of its keys, or use 'countersign admin add-agent --no-key'"
               .formatted(entry.name(), entry.device()));
     }
   }

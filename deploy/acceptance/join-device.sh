@@ -1,0 +1,109 @@
+#!/usr/bin/env bash
+# Devices join a running ring from other machines, for which separate homes stand. A tenant brings a device, people, a key and a
+# requester: only its people sign with that key, and the parent cannot reshare it. Then a newcomer gets a share of an old key, and signs.
+# shellcheck source=deploy/acceptance/lib.sh
+. "$(dirname "$0")/lib.sh"
+cd "$work"
+umask 077
+undo() { [ "${status:-0}" -eq 0 ] || tail -n 15 "$work"/*.log >&3; }
+
+# says STATUS PATTERN ARGUMENT...: the command exits so, and its output has the pattern.
+says() {
+  local status=$1 pattern=$2 got=0
+  shift 2
+  "$countersign" "$@" >said 2>&1 </dev/null || got=$?
+  { [ "$got" -eq "$status" ] && grep -q -- "$pattern" said; } || fail "exit $got, want $status and '$pattern': $*: $(cat said)"
+}
+# ask ARGUMENT...: the command must wait for people. Prints the request's id.
+ask() {
+  "$countersign" "$@" --wait 1 --format json >asked.json 2>said </dev/null || [ $? -eq 4 ] || fail "$*: $(cat said)"
+  jq -er '.request | if type == "object" then .id else . end' asked.json
+}
+# approves STATUS ID PERSON...: each of them tries to approve the request.
+approves() {
+  local status=$1 id=$2 who
+  for who in "${@:3}"; do
+    says "$status" '' approve "$id" --yes --home "$work/$who" --card "$who.card" --pin-file "$who.pin" --connection ring.connection
+  done
+}
+free_address() { python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print("127.0.0.1:%d" % s.getsockname()[1])'; }
+# request DEVICE: its first step, on its own machine. Prints the words.
+request() { "$countersign" join --device "$1" --address "$(free_address)" --beats "$(free_address)" --home "$work/$1" 2>"$1.log"; }
+# start DEVICE: its second step.
+start() {
+  says 0 'start it' join "$1.welcome" --fingerprint "$pin" --home "$work/$1"
+  "$countersign" node run --conf "$work/$1/rings/local/nodes/$1/node.conf" >"$1.log" 2>&1 &
+}
+is_up() { "$countersign" status --format json | jq -e --arg name "$1" '.. | objects | select(.name == $name and .state == "up")'; }
+verified() {
+  "$countersign" key public "$2" >key.pem
+  openssl dgst -sha256 -verify key.pem -signature "$1.sig" "$1" >/dev/null || fail "the signature of $1"
+}
+
+says 0 '' up --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 1 --wait 300
+pin=$(sed -n 's/.*sha256 = "\(.*\)".*/\1/p' "$nodes/amber/node.conf")
+says 0 '' connection --output ring.connection
+for person in ada bo tia tom; do
+  echo "the PIN of $person" >"$person.pin"
+  says 0 '' card new "$person" --card "$person.card" --pin-file "$person.pin" --output "$person.enrol"
+done
+
+words=$(request fern)
+says 6 'other words' admin add-device fern.join --no-key --words "x$words"
+says 0 'countersign join fern.welcome' admin add-device fern.join --no-key --words "$words"
+says 6 'another ring' join fern.welcome --fingerprint "$(printf '%064d' 0)" --home "$work/fern"
+start fern
+says 0 '' admin add-agent tia.enrol tom.enrol --device fern,amber --no-key --accept-enrolments
+says 0 '' admin add-agent ada.enrol bo.enrol --device amber --key main --accept-enrolments
+until_true 120 is_up fern
+say "the tenant's device runs without a key, and its people are enrolled ($SECONDS s)"
+
+cat >keys.conf <<END
+version = 2, ring = local, lead = fern
+keys = [ { name = ferry, purpose = document, bits = 2048, threshold = 2, quorum = 2, devices = [ fern, amber ], agents = [ tia, tom ] } ]
+END
+says 0 '' admin add-key keys.conf --output keys.plan
+table=$(free_address)
+"$countersign" ceremony table keys.plan --listen "$table" --home "$work/table" >table.log 2>&1 </dev/null &
+relay=$!
+"$countersign" join keys.plan --seat fern --table "$table" --accept-roster --home "$work/fern" >seat.log 2>&1 </dev/null &
+seat=$!
+says 0 '' join keys.plan --seat amber --table "$table" --accept-roster
+for pid in "$seat" "$relay"; do wait "$pid" || fail "the ceremony"; done
+says 0 'added keys: ferry' admin add-key "$work"/table/ceremonies/local-*/transcript
+say "a ceremony of an old and a new device dealt the tenant's key ($SECONDS s)"
+
+words=$("$countersign" node new shop --role requester --home "$work/shop" 2>said)
+change=(admin add-requester shop.join --key ferry --words "$words")
+approves 0 "$(ask "${change[@]}")" tia tom
+says 0 'requester shop is added' "${change[@]}"
+says 0 '' node install shop.welcome --fingerprint "$pin" --home "$work/shop"
+echo "a ticket" >ticket
+id=$(ask sign ticket --key ferry --home "$work/shop")
+approves 3 "$id" ada
+approves 0 "$id" tia tom
+says 0 '' sign ticket --key ferry --wait 120 --home "$work/shop"
+verified ticket ferry
+say "the tenant's requester and people signed ($SECONDS s)"
+
+id=$(ask admin reshare ferry --devices amber,basalt --approvers ada,bo)
+grep -q 'approvers of key ferry must consent' said || fail "no consent was asked for: $(cat said)"
+approves 3 "$id" ada
+says 0 '' cancel "$id"
+[ -z "$(find "$nodes/basalt" -name 'ferry-*')" ] || fail "basalt has a share of the tenant's key"
+say "the parent cannot reshare that key without the tenant's people"
+
+words=$(request garnet)
+"$countersign" admin add-device garnet.join --key main --approvers ada,bo --words "$words" --wait 240 >add.log 2>&1 </dev/null &
+adding=$!
+until_true 120 test -s garnet.welcome
+start garnet
+wait "$adding" || fail "garnet was not added"
+grep -q '^key main is in epoch .*: 2 of amber, basalt, garnet$' add.log || fail "main is not shared with garnet"
+says 0 '' node kill basalt
+echo "a release" >release
+approves 0 "$(ask sign release --key main)" ada bo
+says 0 '' sign release --key main --wait 120
+verified release main
+say "a newcomer got a share of main, and signed in the place of a stopped device ($SECONDS s)"
+says 0 '' down

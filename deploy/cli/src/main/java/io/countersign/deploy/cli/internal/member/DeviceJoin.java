@@ -1,0 +1,168 @@
+package io.countersign.deploy.cli.internal.member;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.local.CertificateFiles;
+import io.countersign.deploy.local.internal.PartyKeys;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.ManufacturerChain;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The two steps of {@code countersign join} on the machine of a device for a running ring. */
+public final class DeviceJoin {
+  @Option(
+      names = "--device",
+      paramLabel = "NAME",
+      description = "For a running ring: generate this new device's keys and its join request.")
+  private String name = "";
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST:PORT",
+      description = "With --device: where other nodes reach it.")
+  private String address = "";
+
+  @Option(
+      names = "--beats",
+      paramLabel = "HOST:PORT",
+      description = "With --device: its guard's UDP address, if the ring has heartbeats.")
+  private String beats = "";
+
+  @Option(
+      names = "--message-server",
+      paramLabel = "HOST:PORT",
+      description = "With --device: also create its message server, at this address.")
+  private String server = "";
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description = "With --device: the join request (default: NAME.join).")
+  private String output = "";
+
+  @Option(
+      names = "--fingerprint",
+      paramLabel = "HEX",
+      description = "With a welcome file: the ring's fingerprint, from a source that you trust.")
+  private String fingerprint = "";
+
+  /** Returns true if one of these options is given. */
+  public boolean isAsked() {
+    return isFirstStep() || !fingerprint.isEmpty();
+  }
+
+  private boolean isFirstStep() {
+    return !(name + address + beats + server + output).isEmpty();
+  }
+
+  /** Returns true if a file begins like a welcome file. */
+  public static boolean isWelcome(Path file) throws IOException {
+    return Handover.isWelcome(Welcome.start(file));
+  }
+
+  /**
+   * Writes the join request, or installs the device from a welcome file.
+   *
+   * @param made the directory of a manufacturer's key and certificates
+   * @return the exit code
+   */
+  public int run(HomeOptions options, Optional<Path> welcome, Optional<Path> made)
+      throws IOException, InterruptedException {
+    if (welcome.isPresent() && !isFirstStep() && made.isEmpty()) {
+      return new InstallCommand(options, welcome.get(), fingerprint).call();
+    }
+    if (welcome.isPresent() || !fingerprint.isEmpty() || name.isEmpty() || address.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "a device joins in two steps: first 'countersign join --device NAME --address HOST:PORT',"
+              + " later 'countersign join NAME.welcome --fingerprint HEX'");
+    }
+    request(options, made);
+    return ExitCode.DONE.code();
+  }
+
+  private void request(HomeOptions options, Optional<Path> made)
+      throws IOException, InterruptedException {
+    Path home = Installer.requireOwn(options.home());
+    Newcomer device = Newcomer.of(home, name);
+    Optional<Newcomer> front =
+        server.isEmpty()
+            ? Optional.empty()
+            : Optional.of(Newcomer.of(home, name + Ring.MESSAGE_SERVER_SUFFIX));
+    OutputFile file =
+        OutputFile.of(
+                output.isEmpty() ? OutputFile.derived(name + ".join") : output,
+                OutputFile.Existing.KEEP,
+                List.of())
+            .apartFromJson(options.json());
+    file.requireReplaceable(start -> device.exists() && DeviceRequest.begins(start));
+    List<String> chain = made.isPresent() ? chain(made.get(), device) : List.of();
+
+    Instant now = Clock.systemUTC().instant();
+    List<String> requests = new ArrayList<>();
+    Optional<Path> identity = made.map(folder -> folder.resolve(name + ".pem"));
+    requests.add(device.create(Role.DEVICE, address, beats, identity, now).strip());
+    if (front.isPresent()) {
+      requests.add(front.get().create(Role.MESSAGE_SERVER, server, "", now).strip());
+    }
+    Octets encoded = DeviceRequest.encode(requests, chain);
+    file.write(encoded, DeviceRequest::begins);
+
+    String words = DeviceRequest.decode(encoded.toByteArray()).words();
+    if (options.json()) {
+      Console.json(
+          Map.of(
+              "name",
+              name,
+              "role",
+              Role.DEVICE.label(),
+              "output",
+              file.toString(),
+              "words",
+              words));
+    } else {
+      file.report(words);
+    }
+    Console.say(
+        "the keys of %s are in %s. Give %s to an administrator, for 'countersign admin add-device' or 'replace-device', and read these words to them; then run 'countersign join %s.welcome --fingerprint HEX' with the file that you get"
+            .formatted(name, device.keys(), file, name));
+  }
+
+  /** Reads the manufacturer's certificates, which must be those of the device's identity key. */
+  private List<String> chain(Path made, Newcomer device) throws IOException {
+    Path file = made.resolve(name + ".made.pem");
+    List<String> chain = CertificateFiles.read(file).stream().map(Octets::hex).toList();
+    Path key =
+        device.exists() ? device.keys().resolve("identity.pem") : made.resolve(name + ".pem");
+    try (IdentitySigner identity = PartyKeys.readIdentity(key)) {
+      Octets hash = Octets.of(identity.publicKey().spki()).sha256();
+      if (!ManufacturerChain.claims(chain.stream().limit(1).toList(), hash)) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            "%s does not begin with the certificate of the key %s: %s"
+                .formatted(
+                    file,
+                    key,
+                    device.exists()
+                        ? "if no ring lists that key yet, remove %s and the join request, and repeat this command"
+                            .formatted(device.path())
+                        : "get both files from the manufacturer"));
+      }
+    }
+    return chain;
+  }
+}
