@@ -12,19 +12,24 @@ says() {
   local status=$1 pattern=$2 got=0
   shift 2
   "$countersign" "$@" >said 2>&1 </dev/null || got=$?
-  { [ "$got" -eq "$status" ] && grep -q -- "$pattern" said; } || fail "exit $got, want $status and '$pattern': $*: $(cat said)"
+  { [ "$got" -eq "$status" ] && grep -q -- "$pattern" <<<"$(cat said)"; } || fail "exit $got, want $status and '$pattern': $*: $(cat said)"
 }
 # ask ARGUMENT...: the command must wait for people. Prints the request's id.
 ask() {
   "$countersign" "$@" --wait 1 --format json >asked.json 2>said </dev/null || [ $? -eq 4 ] || fail "$*: $(cat said)"
   jq -er '.request | if type == "object" then .id else . end' asked.json
 }
-# approves STATUS ID PERSON...: each of them tries to approve the request.
+approve() { "$countersign" approve "$1" --yes --home "$work/$2" --card "$2.card" --pin-file "$2.pin" --connection ring.connection >"$2.log" 2>&1; }
+# approves ID PERSON PERSON: both approve the request.
 approves() {
-  local status=$1 id=$2 who
-  for who in "${@:3}"; do
-    says "$status" '' approve "$id" --yes --home "$work/$who" --card "$who.card" --pin-file "$who.pin" --connection ring.connection
-  done
+  approve "$1" "$2" &
+  local first=$!
+  { approve "$1" "$3" && wait "$first"; } || fail "$2 and $3 could not approve"
+}
+# cannot ID PERSON: this person has no say in the request.
+cannot() {
+  ! approve "$1" "$2" || fail "$2 approved for another owner's key"
+  say "$2: $(tail -n 1 "$2.log")"
 }
 free_address() { python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print("127.0.0.1:%d" % s.getsockname()[1])'; }
 # request DEVICE: its first step, on its own machine. Prints the words.
@@ -75,20 +80,20 @@ say "a ceremony of an old and a new device dealt the tenant's key ($SECONDS s)"
 
 words=$("$countersign" node new shop --role requester --home "$work/shop" 2>said)
 change=(admin add-requester shop.join --key ferry --words "$words")
-approves 0 "$(ask "${change[@]}")" tia tom
+approves "$(ask "${change[@]}")" tia tom
 says 0 'requester shop is added' "${change[@]}"
 says 0 '' node install shop.welcome --fingerprint "$pin" --home "$work/shop"
 echo "a ticket" >ticket
 id=$(ask sign ticket --key ferry --home "$work/shop")
-approves 3 "$id" ada
-approves 0 "$id" tia tom
+cannot "$id" ada
+approves "$id" tia tom
 says 0 '' sign ticket --key ferry --wait 120 --home "$work/shop"
 verified ticket ferry
 say "the tenant's requester and people signed ($SECONDS s)"
 
 id=$(ask admin reshare ferry --devices amber,basalt --approvers ada,bo)
 grep -q 'approvers of key ferry must consent' said || fail "no consent was asked for: $(cat said)"
-approves 3 "$id" ada
+cannot "$id" ada
 says 0 '' cancel "$id"
 [ -z "$(find "$nodes/basalt" -name 'ferry-*')" ] || fail "basalt has a share of the tenant's key"
 say "the parent cannot reshare that key without the tenant's people"
@@ -102,7 +107,7 @@ wait "$adding" || fail "garnet was not added"
 grep -q '^key main is in epoch .*: 2 of amber, basalt, garnet$' add.log || fail "main is not shared with garnet"
 says 0 '' node kill basalt
 echo "a release" >release
-approves 0 "$(ask sign release --key main)" ada bo
+approves "$(ask sign release --key main)" ada bo
 says 0 '' sign release --key main --wait 120
 verified release main
 say "a newcomer got a share of main, and signed in the place of a stopped device ($SECONDS s)"

@@ -63,7 +63,7 @@ class JoinTest {
   private NewDevice read(Path file, String confirmation) throws IOException {
     JoinOptions options =
         CommandLine.populateCommand(
-            new JoinOptions(), confirmation, "--output=" + home.resolve("ring.welcome"));
+            new JoinOptions(), confirmation, "--output=" + home.resolve("new.welcome"));
     RemoteDevices remote =
         RemoteDevices.read(List.of(file.toString()), ring, options, new RingOptions());
     return remote.device(remote.names().get(0), ring, MODEL);

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.config.FurtherKeysReader;
 import io.countersign.deploy.config.RulesFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -79,6 +82,29 @@ class MembershipChangesTest {
     assertThatThrownBy(call)
         .hasMessageContaining(reason)
         .isInstanceOfSatisfying(CommandFailure.class, e -> assertThat(e.exit()).isEqualTo(exit));
+  }
+
+  @Test
+  void aTenantsPeopleAreEnrolledBeforeTheirKeyExists(@TempDir Path folder) throws IOException {
+    List<EnrolmentFile> tenants = List.of(enrol("tia"), enrol("tom"));
+    ApproverChanges.Post hosts = post(List.of("device-1", "device-2"));
+    takeOnce(() -> changes().withoutRights().add(tenants, hosts, until).change());
+    assertThat(ring.registrations("tia")).hasSize(2).allMatch(one -> one.keys().isEmpty());
+
+    String text =
+        """
+    version = 2, ring = %s, lead = device-1
+    keys = [ { name = ferry, purpose = document, bits = 2048, threshold = 2, quorum = 2
+               devices = [ device-1, device-2 ], %s } ]
+    """;
+    Path file = folder.resolve("keys.conf");
+    Supplier<Plan> plan = () -> FurtherKeysReader.read(file, ring, "0".repeat(32), Instant.now());
+    PrivateFiles.replace(file, text.formatted(ring.name(), ""));
+    assertThatThrownBy(plan::get).hasMessageContaining("agents is missing");
+    PrivateFiles.replace(file, text.formatted(ring.name(), "agents = [ tia, tom ]"));
+    assertThat(plan.get().agents())
+        .extracting(Plan.Agent::name)
+        .containsExactly("tia", "tia", "tom", "tom");
   }
 
   private void breaksRule(String reason, RingChange change) {
@@ -192,7 +218,7 @@ class MembershipChangesTest {
         () -> PolicyChanges.requester(ring, TestRing.REQUESTER, List.of(), Optional.of("ada")));
 
     assertThat(Overview.of(ring).lines())
-        .contains("  self-approval off, veto on, chained on, owner-consent off")
+        .contains("  self-approval off, veto on, chained on, owner-consent off, unlock file")
         .anyMatch(line -> line.startsWith("requester operator, controlled by ada: keys "));
   }
 
