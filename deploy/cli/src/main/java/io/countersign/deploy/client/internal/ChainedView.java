@@ -15,15 +15,19 @@ import java.util.Map;
  */
 public record ChainedView(
     InboxView shown, Map<String, List<String>> chains, Map<String, String> offers) {
-  private record Chains(Map<String, List<String>> chains, Map<String, String> offers) {}
+  private record Chains(Map<String, List<String>> chains) {}
+
+  private record Offers(Map<String, String> offers) {}
 
   public static ChainedView of(byte[] json) {
-    boolean present = Json.read("api", json, JsonNode.class).has("chains");
-    Chains more =
-        present
-            ? Json.readIgnoringUnknown("api", json, Chains.class)
-            : new Chains(Map.of(), Map.of());
+    JsonNode tree = Json.read("api", json, JsonNode.class);
     return new ChainedView(
-        Json.readIgnoringUnknown("api", json, InboxView.class), more.chains(), more.offers());
+        Json.readIgnoringUnknown("api", json, InboxView.class),
+        tree.has("chains")
+            ? Json.readIgnoringUnknown("api", json, Chains.class).chains()
+            : Map.of(),
+        tree.has("offers")
+            ? Json.readIgnoringUnknown("api", json, Offers.class).offers()
+            : Map.of());
   }
 }
