@@ -40,6 +40,9 @@ sealed interface CoreMessage {
   /** The reply to a message of a resharing. */
   record Reshared(String to, ReshareMessage reply) implements CoreMessage {}
 
+  /** Unlock answers, or their request, were refused. */
+  record UnlockRefused(String from, String request, String problem) implements CoreMessage {}
+
   /** A signal to write the log entries queued so far as one batch. */
   record Flush() implements CoreMessage {}
 

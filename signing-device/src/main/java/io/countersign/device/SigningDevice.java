@@ -17,6 +17,7 @@ import io.countersign.device.CoreMessage.Reshared;
 import io.countersign.device.CoreMessage.SharesReloaded;
 import io.countersign.device.CoreMessage.Synced;
 import io.countersign.device.CoreMessage.Ticked;
+import io.countersign.device.CoreMessage.UnlockRefused;
 import io.countersign.device.CoreMessage.Unwritable;
 import io.countersign.device.internal.check.ShareInventory;
 import io.countersign.device.internal.core.CoreState;
@@ -155,6 +156,7 @@ public final class SigningDevice {
         .onMessage(RecordKept.class, this::onRecordKept)
         .onMessage(SharesReloaded.class, this::onSharesReloaded)
         .onMessage(Reshared.class, this::onReshared)
+        .onMessage(UnlockRefused.class, this::onUnlockRefused)
         .onMessage(Unwritable.class, this::onUnwritable)
         .onMessage(Ticked.class, message -> onTicked())
         .onMessage(Prepared.class, this::onPrepared)
@@ -205,10 +207,16 @@ public final class SigningDevice {
                   new DeviceFront.Answer(asked.from(), new DeviceProtocol.Rehearsed(answer))));
       return Behaviors.same();
     }
+    ActorRef<CoreMessage> self = context.getSelf();
     if (unlocking.answer(
         asked.message(),
         state.ledger().vetoes(),
-        reply -> front.tell(new DeviceFront.Answer(asked.from(), reply)))) {
+        reply -> {
+          if (reply instanceof DeviceProtocol.Unlocking state && !state.problem().isEmpty()) {
+            self.tell(new UnlockRefused(asked.from(), state.request().hex(), state.problem()));
+          }
+          front.tell(new DeviceFront.Answer(asked.from(), reply));
+        })) {
       return Behaviors.same();
     }
     if (asked.message() instanceof DeviceProtocol.Heads told) {
@@ -217,6 +225,12 @@ public final class SigningDevice {
     return step(
         new Input.Received(
             asked.from(), asked.message(), asked.now(), setup.gate().refusal(setup.name())));
+  }
+
+  private Behavior<CoreMessage> onUnlockRefused(UnlockRefused refused) {
+    String detail =
+        "request " + refused.request() + " from " + refused.from() + ": " + refused.problem();
+    return step(new Input.Unreadable("unlock:request", detail, now()));
   }
 
   /** Sends a reply whose acts are already logged. A refusal is noted, unless it is routine. */

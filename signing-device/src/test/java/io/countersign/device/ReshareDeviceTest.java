@@ -42,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -170,6 +171,25 @@ class ReshareDeviceTest {
   }
 
   /** Starts a device with its shares of the main key. Device 4 has no share and no directory. */
+  @Test
+  void aRefusedUnlockMessageIsLogged() throws IOException {
+    start(4);
+    ask(
+        "device-4",
+        new DeviceProtocol.Unlock(
+            Bench.request("any").id(), "no request", Octets.EMPTY, List.of(), List.of()));
+    kit.createTestProbe()
+        .awaitAssert(
+            PATIENCE,
+            Duration.ofMillis(10),
+            () ->
+                assertThat(home.resolve("device-4"))
+                    .isDirectoryContaining(
+                        file ->
+                            file.toFile().isFile()
+                                && Assertions.contentOf(file.toFile()).contains("unlock:request")));
+  }
+
   private void start(int index) throws IOException {
     String name = Bench.device(index);
     if (index != 4) {
