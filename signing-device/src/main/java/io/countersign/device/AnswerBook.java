@@ -65,11 +65,17 @@ final class AnswerBook implements AutoCloseable {
   private static final class Answers {
     final Map<Offered, Map<String, UnlockAnswer>> byOffer = new HashMap<>();
     final boolean forRecord;
+    final Instant expires;
+
+    /** For a record, the device's record number when the request was signed or ended. */
+    long spentAt = Long.MAX_VALUE;
+
     Instant until;
 
     Answers(SigningRequest request) {
       this.forRecord = SigningRule.isRingRecord(request);
-      this.until = Instant.ofEpochSecond(request.notAfter());
+      this.expires = Instant.ofEpochSecond(request.notAfter());
+      this.until = expires;
     }
   }
 
@@ -175,21 +181,26 @@ final class AnswerBook implements AutoCloseable {
   }
 
   /** Keeps a request's answers for a further attempt, unless the request expires earlier. */
-  void used(Octets request, Instant expires, Instant now) {
+  void used(Octets request, Instant now, long sequence) {
     Answers answers = requests.get(request);
-    if (answers != null) {
-      answers.until = Collections.min(List.of(expires, now.plus(IDLE)));
+    if (answers != null && answers.forRecord) {
+      answers.spentAt = Math.min(answers.spentAt, sequence);
+    } else if (answers != null) {
+      answers.until = Collections.min(List.of(answers.expires, now.plus(IDLE)));
     }
   }
 
   /**
-   * Drops the answers of an ended request. Those for a configuration record stay for a few minutes:
-   * if it changes the cards, they open the lock for the new group key.
+   * Drops the answers of an ended request. A full set for a configuration record stays until a few
+   * minutes after the next record, which its requester may submit days after it was signed: if that
+   * changes the cards, they open the lock for the new group key.
+   *
+   * @param sequence the number of the device's current record
    */
-  void end(Octets request, Instant now) {
+  void end(Octets request, Instant now, long sequence) {
     Answers answers = requests.get(request);
-    if (answers != null && answers.forRecord) {
-      answers.until = Collections.min(List.of(answers.until, now.plus(GRACE)));
+    if (answers != null && answers.forRecord && count(request).isEnough()) {
+      used(request, now, sequence);
     } else {
       requests.remove(request);
     }
@@ -200,7 +211,12 @@ final class AnswerBook implements AutoCloseable {
   }
 
   /** Drops expired answers, and erases the replaced offers that nothing needs. */
-  void expire(Instant now) {
+  void expire(Instant now, long sequence) {
+    for (Answers answers : requests.values()) {
+      if (sequence > answers.spentAt) {
+        answers.until = Collections.min(List.of(answers.until, now.plus(GRACE)));
+      }
+    }
     requests.values().removeIf(answers -> now.isAfter(answers.until));
     offers.stream()
         .filter(one -> now.isAfter(one.until) && isUnused(one))

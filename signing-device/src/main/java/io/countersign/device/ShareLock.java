@@ -153,7 +153,7 @@ final class ShareLock implements AutoCloseable {
 
   synchronized void end(Octets request) {
     admitted.values().removeIf(one -> one.approved().id().equals(request));
-    book.end(request, setup.now());
+    book.end(request, setup.now(), setup.ring().sequence());
   }
 
   /**
@@ -230,7 +230,7 @@ final class ShareLock implements AutoCloseable {
     try {
       open(request, hold);
       armed |= isFor(Storage.ARMING);
-      book.end(request.id(), setup.now());
+      book.end(request.id(), setup.now(), setup.ring().sequence());
     } finally {
       closeUnlessHeld();
     }
@@ -239,7 +239,7 @@ final class ShareLock implements AutoCloseable {
   /** Ends what has expired, and follows the record as far as the lock can be opened. */
   synchronized void settle() {
     Instant now = setup.now();
-    book.expire(now);
+    book.expire(now, setup.ring().sequence());
     opened.values().removeIf(now::isAfter);
     admitted
         .values()
@@ -271,7 +271,7 @@ final class ShareLock implements AutoCloseable {
     }
     AgreementKey lockKey = book.open(request.id());
     keep(lockKey);
-    book.used(request.id(), expires, setup.now());
+    book.used(request.id(), setup.now(), setup.ring().sequence());
     if (!removed && (isCurrent(count) || nextGroup != null || isFor(Storage.FILE))) {
       renew(lockKey);
     }

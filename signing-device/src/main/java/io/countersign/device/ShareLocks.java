@@ -144,11 +144,17 @@ final class ShareLocks {
     }
     UnlockOffer offer = lock.currentOffer();
     Keepers keepers = offer.keepers();
+    // A replaced card's successor has the same name, and no part in the lock.
+    List<String> inForce =
+        keepers.cards().stream()
+            .filter(groups.keepers(key).cards()::contains)
+            .map(Keepers.Keeper::name)
+            .toList();
     return new LockState(
         key,
         lock.state(),
         keepers.need(),
-        keepers.names(),
+        inForce,
         offer.id(),
         offer.text(),
         problem.isEmpty() ? groups.difference(key, keepers) : problem);

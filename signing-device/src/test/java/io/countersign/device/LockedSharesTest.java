@@ -204,6 +204,7 @@ class LockedSharesTest {
         RingChange.of(device.ring).revoke("cy").policy(policy -> policy.with(three));
     device.take(device.people.add(change, "dee", LockedDevice.DEVICES));
     assertThat(device.state().problem()).contains("earlier cards");
+    assertThat(device.state().agents()).containsExactly("ada", "bo");
     TestAttempt first = TestAttempt.parallel(1, 1, 2, 3);
     assertThatThrownBy(() -> device.answer(first.request(), "dee"))
         .hasMessageContaining("unlock:card");
@@ -228,7 +229,7 @@ class LockedSharesTest {
   }
 
   @Test
-  void aDeviceThatDidNotSignARecordStillFollowsItsCards() throws IOException {
+  void aDeviceFollowsTheCardsOfARecordThatItDidNotSignAndThatArrivesLate() throws IOException {
     LockedDevice device = new LockedDevice(folder, SWA, REQUEST);
     RingChange change =
         device.people.add(RingChange.of(device.ring).revoke("cy"), "dee", LockedDevice.DEVICES);
@@ -237,10 +238,15 @@ class LockedSharesTest {
     device.answered(request, "ada", "bo");
     device.ask(new DeviceProtocol.Relock(request.id()), Unlocking.class);
 
+    device.now = device.now.plus(AnswerBook.GRACE.multipliedBy(2));
+    device.settle();
     device.take(change);
 
     assertThat(device.state().agents()).containsExactly("ada", "bo", "dee");
     assertThat(device.state().state()).isEqualTo(LockState.LOCKED);
+    device.now = device.now.plus(AnswerBook.GRACE.multipliedBy(2));
+    device.settle();
+    assertThat(device.give(request).counted()).isEmpty();
   }
 
   @Test
