@@ -198,7 +198,9 @@ public final class RingUpdater implements AutoCloseable {
                 "nothing was changed, because record %s of ring %s already has this: %s"
                     .formatted(ring().sequence(), ring().name(), done));
           } else {
+            Configuration before = ring().configuration();
             signAndSubmit(wanted.get(), warnings);
+            LockChanges.reminders(before, wanted.get()).forEach(Console::say);
             whenSigned.run();
             behind = delivery.awaitApplied();
             Console.say(
@@ -270,6 +272,11 @@ public final class RingUpdater implements AutoCloseable {
     requireReaders(withPresentParties(content.record()), version, whyNotVersion1(content, version));
     List<String> lines = new ArrayList<>(ChangeSummary.lines(ring().configuration(), content));
     lines.addAll(warnings);
+    List<String> reminders = LockChanges.reminders(ring().configuration(), content);
+    if (!reminders.isEmpty()) {
+      LockChanges.requireOpenable(ring().configuration(), content, session.api().locks());
+      lines.addAll(reminders);
+    }
     if (!warnings.isEmpty() || (begun.isEmpty() && version >= AccessPolicy.RECORD_VERSION)) {
       confirm(lines);
     } else {

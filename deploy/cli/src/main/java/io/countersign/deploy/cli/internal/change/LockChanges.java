@@ -1,0 +1,124 @@
+package io.countersign.deploy.cli.internal.change;
+
+import io.countersign.coordinator.LocksView;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The effect of a change of cards on locked shares. A lock keeps its cards until it is next opened,
+ * and only cards in force can open it, so a change can lose a key whose new quorum looks complete.
+ */
+final class LockChanges {
+  private LockChanges() {}
+
+  private record Card(String name, String enrolment) {}
+
+  /** The enrolled cards in force for a key at one device. */
+  private record Cards(int need, Set<Card> all) {}
+
+  /** Returns the next step for each locked key whose cards or quorum change. */
+  static List<String> reminders(Configuration before, Configuration after) {
+    return changed(before, after).stream()
+        .map(KeyRecord::name)
+        .map(
+            key ->
+                "key %s is locked for the earlier cards until it is next opened: once this record is active, run 'countersign unlock %s'%s, or the next loss of a card can lose the key"
+                    .formatted(
+                        key,
+                        key,
+                        key.equals(RingRecord.SWA) ? " if 'countersign status' asks for it" : ""))
+        .toList();
+  }
+
+  /**
+   * Refuses a change after which a key would have its approvers, but too few locks that they open.
+   * A revocation that leaves too few approvers anyway is not refused.
+   */
+  static void requireOpenable(Configuration before, Configuration after, LocksView locks) {
+    for (KeyRecord key : changed(before, after)) {
+      Map<String, Cards> was = cards(before, key.name());
+      Map<String, Cards> is = cards(after, key.name());
+      int openable = 0;
+      int remaining = 0;
+      int staffed = 0;
+      for (Map.Entry<String, Cards> device : was.entrySet()) {
+        Cards lock = lock(locks, key.name(), device.getKey(), device.getValue());
+        Cards next = is.get(device.getKey());
+        openable += lock.all().size() >= lock.need() ? 1 : 0;
+        if (next != null && next.all().size() >= next.need()) {
+          staffed++;
+          remaining +=
+              lock.all().stream().filter(next.all()::contains).count() >= lock.need() ? 1 : 0;
+        }
+      }
+      if (Math.min(openable, staffed) >= key.threshold() && remaining < key.threshold()) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "this would lose key %s, because too few of the cards that lock its shares would stay in force: first add approvers and run 'countersign unlock %s', then remove or replace one card at a time"
+                .formatted(key.name(), key.name()));
+      }
+    }
+  }
+
+  /** Returns the cards in force that a device's lock names; the record's if it has not reported. */
+  private static Cards lock(LocksView locks, String key, String device, Cards recorded) {
+    return locks.shares().stream()
+        .filter(
+            share -> share.key().equals(key) && share.device().equals(device) && share.need() > 0)
+        .findAny()
+        .map(
+            share ->
+                new Cards(
+                    share.need(),
+                    recorded.all().stream()
+                        .filter(card -> share.agents().contains(card.name()))
+                        .collect(Collectors.toSet())))
+        .orElse(recorded);
+  }
+
+  private static List<KeyRecord> changed(Configuration before, Configuration after) {
+    return after.keyRecords().stream()
+        .filter(
+            key ->
+                before.policy().custody().isLocked(key.name())
+                    && before.key(key.name()).isPresent())
+        .filter(
+            key ->
+                !cards(before, key.name())
+                    .entrySet()
+                    .containsAll(cards(after, key.name()).entrySet()))
+        .toList();
+  }
+
+  private static Map<String, Cards> cards(Configuration content, String key) {
+    Map<String, Cards> byDevice = new HashMap<>();
+    for (Custody.Holder holder : ReshareOrder.holders(content, content.key(key).orElseThrow())) {
+      Set<Card> cards =
+          holder.approvers().stream()
+              .map(name -> new Card(name, enrolment(content.policy(), name)))
+              .filter(card -> !card.enrolment().isEmpty())
+              .collect(Collectors.toSet());
+      byDevice.put(holder.device(), new Cards(holder.quorum(), cards));
+    }
+    return byDevice;
+  }
+
+  private static String enrolment(AccessPolicy policy, String name) {
+    return policy
+        .person(name)
+        .map(AccessPolicy.Person::enrolment)
+        .or(() -> policy.machine(name).map(AccessPolicy.Machine::enrolment))
+        .orElse("");
+  }
+}
