@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.reshare.ReshareStorage;
 import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.evidence.internal.LocalizedNames;
@@ -39,7 +40,6 @@ final class ShareFiles {
   /** File size limit, far above the size of an encrypted 4096-bit share. */
   private static final long BYTES_MAX = 16 * 1024;
 
-  private static final int ID_DIGITS = 8;
   private static final String SHARE = ".share";
   private static final String TEMPORARY = ".share-";
 
@@ -94,7 +94,7 @@ final class ShareFiles {
   }
 
   private static String suffix(KeyId id) {
-    return "-" + id.toString().substring(0, ID_DIGITS) + SHARE;
+    return "-" + id.toString().substring(0, ReshareStorage.ID_DIGITS) + SHARE;
   }
 
   /** Returns the contents of any intact share file, from which its vault's key can be derived. */

@@ -442,6 +442,16 @@ public final class SigningDevice {
       }
 
       @Override
+      public boolean lacks(String key, KeyId id) {
+        return shares.folder().filter(at -> VaultShares.lacks(at, locks, key, id)).isPresent();
+      }
+
+      @Override
+      public void keep(Octets automaticRecord) {
+        shares.folder().ifPresent(at -> VaultShares.keep(at, automaticRecord));
+      }
+
+      @Override
       public boolean isStored(String key, PublicRecord record) {
         return shares.has(key, record);
       }

@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.reshare.internal.ReshareMessage.Source;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.KeyShare;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
@@ -34,6 +36,7 @@ import java.util.function.Function;
  */
 final class VaultShares implements ReshareStorage {
   private static final String JOURNAL = ".reshare";
+  private static final String AUTOMATIC_RECORD = "automatic-record.unsigned";
 
   private final DeviceSetup setup;
   private final ShareLocks locks;
@@ -163,7 +166,36 @@ final class VaultShares implements ReshareStorage {
 
   @Override
   public boolean isStored(String key, KeyId id) throws IOException {
-    return !files().of(key, id).isEmpty() || locks.isStored(key, id);
+    return isStored(folder(), locks, key, id);
+  }
+
+  private static boolean isStored(Path folder, ShareLocks locks, String key, KeyId id)
+      throws IOException {
+    return !new ShareFiles(folder).of(key, id).isEmpty() || locks.isStored(key, id);
+  }
+
+  /** Returns true if a share is not on disk, or cannot be read. */
+  static boolean lacks(Path folder, ShareLocks locks, String key, KeyId id) {
+    try {
+      return !isStored(folder, locks, key, id);
+    } catch (IOException | EvidenceException unreadable) {
+      return true;
+    }
+  }
+
+  /** Stores the document of an automatic record durably. */
+  static void keep(Path folder, Octets document) {
+    try {
+      DurableFiles.replace(folder.resolve(AUTOMATIC_RECORD), document.toByteArray());
+    } catch (IOException e) {
+      throw new RefusalException(
+          Code.NOT_READY, "reshare:storage", "the device cannot use its disk: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public Optional<String> restoreId() {
+    return setup.log().restoration().map(Restoration::id);
   }
 
   @Override

@@ -1,7 +1,10 @@
 package io.countersign.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.device.internal.check.PrepareChecks;
+import io.countersign.device.internal.check.ShareInventory;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -12,6 +15,7 @@ import io.countersign.protocol.testing.RecordRequests;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
@@ -19,6 +23,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Plan;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import io.countersign.protocol.wire.DeviceProtocol.Refused;
 import io.countersign.protocol.wire.DeviceProtocol.Voted;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +53,38 @@ class AutomaticRecordDeviceTest {
     return device.ask(prepare(request, document), Refused.class).refusal().check();
   }
 
+  /** The shares of a device that has none of a new epoch. */
+  private static final class OldShares implements ShareInventory {
+    @Override
+    public boolean isUsable(KeyId keyId) {
+      return true;
+    }
+
+    @Override
+    public boolean lacks(String key, KeyId id) {
+      return true;
+    }
+  }
+
+  @Test
+  void votesForNoCommitOfAShareThatItHasLost() {
+    ReshareOrder order = ReshareOrder.pending(ring, Bench.NOW).get(0);
+    byte[] commit =
+        resharing.draft(ring, List.of(resharing.run(order)), List.of(), Bench.NOW).octets();
+    Prepare prepare = prepare(resharing.request(ring, commit, Bench.NOW), commit);
+    PrepareChecks checks =
+        new PrepareChecks(ring, Bench.party(1), new OldShares(), DeviceLimits.DEFAULT);
+
+    assertThatThrownBy(() -> checks.ringRecord(checks.check(prepare, Bench.NOW), prepare.content()))
+        .hasMessageContaining("no longer has the new share");
+
+    var signer = Bench.TEST_RING.identity(TestRing.COORDINATOR);
+    SignedRequest forADay =
+        AutomaticRecord.request(
+            ring, commit, TestRing.COORDINATOR, signer::sign, Bench.NOW, Duration.ofDays(1));
+    assertThat(refusal(forADay, commit)).isEqualTo(AutomaticRecord.CHECK);
+  }
+
   @Test
   void signsACommitAlsoAcrossARestart() {
     ReshareOrder order = ReshareOrder.pending(ring, Bench.NOW).get(0);
@@ -61,6 +98,7 @@ class AutomaticRecordDeviceTest {
                 commit))
         .isEqualTo("quorum");
     device.ask(prepare(request, commit), Voted.class);
+    assertThat(device.kept).isEqualTo(Octets.of(commit));
     device.restart();
     device.ask(new TestAttempt(request, plan(request)).signPartially(), PartiallySigned.class);
   }

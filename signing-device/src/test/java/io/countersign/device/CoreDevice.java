@@ -46,6 +46,9 @@ final class CoreDevice {
   private CoreState state = CoreState.EMPTY;
   private boolean computing = true;
 
+  /** The last automatic record that the device stored. */
+  Octets kept = Octets.EMPTY;
+
   /** The moment of a crash, relative to one log entry. */
   enum Moment {
     BEFORE_IT_IS_DURABLE,
@@ -90,7 +93,7 @@ final class CoreDevice {
             new DeviceCore(
                 ring,
                 Bench.party(index),
-                locks.map(CoreDevice::inventory).orElse(keyId -> vault.held(keyId).isPresent()),
+                locks.map(CoreDevice::inventory).orElse(inventory(vault)),
                 octets -> Octets.of(Bench.identity(index).sign(octets.toByteArray())),
                 limits);
     this.work =
@@ -101,6 +104,20 @@ final class CoreDevice {
             new SecureRandom(),
             Gate.ALWAYS,
             locks);
+  }
+
+  private ShareInventory inventory(ShareVault vault) {
+    return new ShareInventory() {
+      @Override
+      public boolean isUsable(KeyId keyId) {
+        return vault.held(keyId).isPresent();
+      }
+
+      @Override
+      public void keep(Octets automaticRecord) {
+        kept = automaticRecord;
+      }
+    };
   }
 
   private static ShareInventory inventory(ShareLocks locks) {

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** A device's disk in memory, which can end its process just before any write. */
@@ -26,6 +27,7 @@ final class MemoryStorage implements ReshareStorage {
   private final Map<Octets, byte[]> journals = new HashMap<>();
   private final String device;
   int writes;
+  Optional<String> restore = Optional.empty();
 
   /** The number of the write before which the process ends, from 1. */
   int crashAt;
@@ -44,6 +46,11 @@ final class MemoryStorage implements ReshareStorage {
     if (++writes == crashAt) {
       throw new Crash();
     }
+  }
+
+  @Override
+  public Optional<String> restoreId() {
+    return restore;
   }
 
   @Override

@@ -140,6 +140,33 @@ class ParticipantTest {
   }
 
   @Test
+  void aRestoredDeviceWaitsForTheRecordThatListsIt() {
+    TestRun run = begin(1);
+    disk(ONE).restore = Optional.of("r1");
+
+    assertDeclines(ONE, new Deal(run.run.header()), "share:restored");
+    assertDeclines(ONE, new Invite(order(MAIN).id(), 2), "share:restored");
+  }
+
+  @Test
+  void storesNoShareUnderTheFileNamesOfAnother() {
+    TestRun run = begin(1);
+    List<Dealt> dealings = run.deal();
+    PublicRecord next = run.run.sharing(dealings.stream().map(Dealt::dealing).toList());
+    byte[] alike = next.keyId().octets().toByteArray();
+    alike[alike.length - 1] ^= 1;
+    Octets other = Octets.of(alike);
+    List<Acknowledged> held = List.of(new Acknowledged(other, 1, other, other, other));
+    disk(ONE).write(new OrderJournal(1, other, MAIN, other, false, 1, List.of(), held));
+
+    Map<String, ReshareMessage> replies = run.deliver(dealings);
+
+    assertThat(replies.get(ONE)).isInstanceOf(Declined.class);
+    assertThat(disk(ONE).shares).doesNotContainKey(next.keyId());
+    assertThat(replies.get(TWO)).isInstanceOf(Acknowledged.class);
+  }
+
+  @Test
   void aRefreshReplacesAllSharesAndLogsEveryAct() {
     begin(1).finish();
     Commit commit = begin(2).finish();

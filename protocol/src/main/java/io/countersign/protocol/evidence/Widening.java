@@ -164,7 +164,9 @@ final class Widening {
       return;
     }
     boolean afterRestore =
-        is.restores().size() > was.restores().size()
+        is.restores().stream()
+                .skip(was.restores().size())
+                .anyMatch(restore -> record.quorums().containsKey(restore.party()))
             && order.threshold() == record.threshold()
             && order.devices().equals(ReshareOrder.holders(after, record));
     noteIf(

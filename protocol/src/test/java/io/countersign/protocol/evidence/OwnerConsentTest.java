@@ -146,6 +146,10 @@ class OwnerConsentTest extends PeopleRingFixture {
     widens(
         "any 2 of device-1, device-2",
         change().custody(c -> c.with(restore)).reshare(MAIN, 2, holders.subList(0, 2)));
+
+    take(change().custody(c -> c.with(backup("b2", TestRing.COORDINATOR))));
+    Custody.Restore unrelated = new Custody.Restore("r2", TestRing.COORDINATOR, "b2");
+    widens("is reshared", change().custody(c -> c.with(unrelated)).refresh(MAIN));
   }
 
   private void takeWithConsent(RingChange change) {

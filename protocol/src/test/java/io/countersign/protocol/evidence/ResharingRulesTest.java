@@ -62,6 +62,16 @@ class ResharingRulesTest extends PeopleRingFixture {
   }
 
   @Test
+  void aRestoreVoidsEarlierAcknowledgements() {
+    take(change().custody(c -> c.with(backup("b1", "device-1"))).refresh(MAIN));
+    Commit earlier = resharing.run(order(MAIN));
+    take(change().custody(c -> c.with(new Custody.Restore("r1", "device-1", "b1"))));
+
+    refusedCommit("has not acknowledged", earlier, now);
+    resharing.commit(ring, MAIN);
+  }
+
+  @Test
   void aDeviceIsReplacedInAllKeysAndThePublicKeysStay() {
     handOver();
     Ring.KeySet swa = ring.swa();

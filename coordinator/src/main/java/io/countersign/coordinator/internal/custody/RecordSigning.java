@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordSigning {
   /** Validity of one request, and so the longest that a vote for it blocks other records. */
-  static final Duration VALIDITY = Duration.ofHours(1);
+  static final Duration VALIDITY = AutomaticRecord.MAX_VALIDITY;
 
   private static final Duration REPEAT = Duration.ofSeconds(2);
 

@@ -39,6 +39,9 @@ public final class AutomaticRecord {
   /** The most bytes of the document, which is the most that a request encloses. */
   public static final int MAX_BYTES = 1 << 20;
 
+  /** The longest validity of a request, and so the longest that its votes block other records. */
+  public static final Duration MAX_VALIDITY = Duration.ofHours(1);
+
   private static final Pattern NAME = Pattern.compile("automatic-[0-9]+-of-.+");
 
   private AutomaticRecord() {}

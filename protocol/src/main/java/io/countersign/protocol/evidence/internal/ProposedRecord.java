@@ -76,6 +76,11 @@ public final class ProposedRecord {
       throw new EvidenceException(CHANGE, "the record did not come with its request");
     }
     if (AutomaticRecord.isDeclared(ring, request)) {
+      long longest = AutomaticRecord.MAX_VALIDITY.toSeconds();
+      require(
+          request.notAfter() - request.notBefore() <= longest,
+          AutomaticRecord.CHECK,
+          "a request for an automatic record is valid for " + longest + " s at most");
       AutomaticRecord.check(ring, document.toByteArray());
     }
     Configuration next = AdminDocument.proposedConfiguration(document.toByteArray(), ring);

@@ -27,7 +27,7 @@ import java.util.Optional;
  * or an implied refresh, with the key's threshold, approvers and unrevoked devices. Coordinator,
  * devices and the record's rules all derive it here.
  *
- * @param id covers the ring, the ending epoch and the target
+ * @param id covers the ring, the ending epoch, the target and the restores of its devices
  * @param ring name of the ring
  * @param key the key in the epoch that ends
  * @param devices the new holders, with their new indices; none is revoked
@@ -138,6 +138,10 @@ public record ReshareOrder(
             .number(target.threshold());
     List<KeyRecord.Device> devices = CustodyEffects.devices(ring.record(), target);
     devices.forEach(device -> id.text(device.name()));
+    // A restored device has lost its candidates, so its earlier acknowledgements must not count.
+    ring.policy().custody().restores().stream()
+        .filter(restore -> target.holder(restore.party()).isPresent())
+        .forEach(restore -> id.text("restore:" + restore.id()));
     List<String> able = new ArrayList<>(Roster.of(ring.configuration()).devices(key.record()));
     able.removeAll(KeyEpochs.absent(ring, key.name()));
     List<KeyRecord.Device> sources =

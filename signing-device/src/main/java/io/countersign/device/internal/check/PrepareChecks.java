@@ -6,8 +6,10 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.SigningModes;
@@ -109,7 +111,36 @@ public final class PrepareChecks {
     AdminDocument document =
         AdminDocument.read(checked.request().request(), content.toByteArray(), ring);
     document.further().forEach(this::requireShares);
+    requireAcknowledgedShares(AdminDocument.proposed(content.toByteArray(), ring));
     return document.sequence();
+  }
+
+  /**
+   * Checks that this device still has each share that a commit says it acknowledged. After a
+   * restore it has only the old share, which the commit would destroy.
+   */
+  private void requireAcknowledgedShares(RingRecord next) {
+    List<Ring.KeySet> keys = List.copyOf(ring.keys());
+    for (int i = 0; i < keys.size(); i++) {
+      RingRecord.KeyEntry entry = next.keys().get(i);
+      if (!KeyEpochs.isLater(ring.record().keys().get(i), entry)) {
+        continue;
+      }
+      String key = keys.get(i).name();
+      boolean acknowledged =
+          AutomaticRecord.requireOrder(
+                  ring, key, Instant.ofEpochSecond(AutomaticRecord.issued(next)))
+              .indexOf(self.name())
+              .filter(index -> !entry.holders().get(index - 1).isEmpty())
+              .isPresent();
+      if (acknowledged && holdings.lacks(key, entry.families().get(0).toRecord().keyId())) {
+        throw new RefusalException(
+            Code.NOT_READY,
+            "share:lost",
+            "%s no longer has the new share of key %s that this record commits: run 'countersign admin refresh %s'"
+                .formatted(self.name(), key, key));
+      }
+    }
   }
 
   /**
@@ -167,19 +198,25 @@ public final class PrepareChecks {
 
   /** A device that was restored from a backup only helps to sign the record that says so. */
   private void checkRestore(SigningRequest request) {
-    Optional<String> unlisted =
-        holdings
-            .restoreId()
-            .filter(
-                id ->
-                    ring.policy().custody().restores().stream()
-                        .noneMatch(one -> one.id().equals(id) && one.party().equals(self.name())));
-    if (unlisted.isPresent() && !request.purpose().equals(Purposes.ADMIN)) {
+    if (!request.purpose().equals(Purposes.ADMIN)) {
+      requireListed(ring, self.name(), holdings.restoreId());
+    }
+  }
+
+  /**
+   * Requires that the record lists the restore that brought a device back, if there was one.
+   *
+   * @throws RefusalException {@code share:restored}
+   */
+  public static void requireListed(Ring ring, String device, Optional<String> restoreId) {
+    if (restoreId.isPresent()
+        && ring.policy().custody().restores().stream()
+            .noneMatch(one -> one.id().equals(restoreId.get()) && one.party().equals(device))) {
       throw new RefusalException(
           Code.NOT_READY,
           "share:restored",
           "%s was restored from a backup, and no record says so yet: run 'countersign restore confirm'"
-              .formatted(self.name()));
+              .formatted(device));
     }
   }
 

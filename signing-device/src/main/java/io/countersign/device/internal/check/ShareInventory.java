@@ -25,6 +25,19 @@ public interface ShareInventory {
     return false;
   }
 
+  /** Returns true if the device keeps its shares on disk, and this one is not there. */
+  default boolean lacks(String key, KeyId id) {
+    return false;
+  }
+
+  /**
+   * Stores the automatic record for which the device is about to vote, in place of the last one.
+   * Otherwise only one coordinator would know the document to which the device commits.
+   *
+   * @throws io.countersign.device.internal.refusal.RefusalException if it cannot be written
+   */
+  default void keep(Octets automaticRecord) {}
+
   /**
    * Notes that a request has passed all checks, so that a locked share may open for it.
    *

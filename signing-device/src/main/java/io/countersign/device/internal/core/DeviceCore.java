@@ -23,6 +23,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.Use;
@@ -272,6 +273,10 @@ public final class DeviceCore {
     step.state().ledger().requireCommitment(ringRecord, request, now);
     AttemptLedger withRoom = room.require(step.state().ledger(), checked, ringRecord, now);
     admit(checked, prepare);
+    Octets content = prepare.content();
+    if (content != null && AutomaticRecord.isDeclared(ring, request)) {
+      holdings.keep(content);
+    }
     Octets signature = identity.apply(SignedOctets.vote(checked.header(), checked.index()));
     Voted vote =
         new Voted(

@@ -1,5 +1,6 @@
 package io.countersign.device.internal.reshare;
 
+import io.countersign.device.internal.check.PrepareChecks;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.engine.SubShareKey;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Answers the messages of a resharing for one device. It trusts only its own configuration record
@@ -105,6 +107,7 @@ public final class Participant implements AutoCloseable {
         return receipt(ask, ring, now);
       }
       requireArmed();
+      PrepareChecks.requireListed(ring, self, storage.restoreId());
       ReshareOrder order = order(message.order(), ring, now);
       OrderJournal journal = journal(order);
       highest = journal.highest();
@@ -293,6 +296,7 @@ public final class Participant implements AutoCloseable {
     ReshareOrder order = run.order();
     KeyId id = sharing.keyId();
     Octets statement = order.acknowledgement(order.keyRecord(sharing), self);
+    requireOwnFileNames(ring, id);
     storage.log(ReshareEntries.stored(run, id));
     storage.write(journal.with(candidate(run, id, Octets.EMPTY)));
     storage.destroy(order.name(), id); // The remains of a write that failed.
@@ -305,6 +309,27 @@ public final class Participant implements AutoCloseable {
     storage.write(journal.with(acknowledged));
     forget(order.id());
     return acknowledged;
+  }
+
+  /**
+   * File names hold only the start of a key id, and the source that deals last can search for any
+   * start. Storing or destroying such a share would hit the files of another.
+   */
+  private void requireOwnFileNames(Ring ring, KeyId id) throws IOException {
+    Stream<Octets> recorded =
+        Stream.of(ring.keys(), KeyEpochs.former(ring), ring.retiredKeys())
+            .flatMap(keys -> keys.stream())
+            .flatMap(key -> key.families().values().stream())
+            .map(sharing -> sharing.keyId().octets());
+    Stream<Octets> candidates =
+        storage.journals().stream()
+            .flatMap(journal -> journal.candidates().stream())
+            .map(Acknowledged::keyId);
+    String start = id.octets().hex().substring(0, ReshareStorage.ID_DIGITS);
+    if (Stream.concat(recorded, candidates)
+        .anyMatch(other -> !other.equals(id.octets()) && other.hex().startsWith(start))) {
+      throw OrderJournal.over(self + " has another sharing whose id starts with " + start);
+    }
   }
 
   private static Acknowledged candidate(Run run, KeyId id, Octets signature) {

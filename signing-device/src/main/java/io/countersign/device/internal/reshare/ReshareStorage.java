@@ -11,6 +11,7 @@ import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SecretList;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -18,8 +19,16 @@ import java.util.function.Function;
  * method returns. Only {@link #store} and {@link #destroy} may be left half done by a crash.
  */
 public interface ReshareStorage {
+  /** The number of hex digits of a key id by which the names of share files differ. */
+  int ID_DIGITS = 8;
+
   /** Appends an entry to the audit log. */
   void log(LogEntry entry) throws IOException;
+
+  /** Returns the id of the restore that brought the device back from a backup, if there was one. */
+  default Optional<String> restoreId() {
+    return Optional.empty();
+  }
 
   /** Returns all journals. */
   List<OrderJournal> journals() throws IOException;
