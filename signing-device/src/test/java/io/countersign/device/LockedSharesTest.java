@@ -9,11 +9,13 @@ import static io.countersign.protocol.testing.TestRing.MAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
@@ -27,7 +29,9 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.KeyId;
+import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
@@ -176,8 +180,16 @@ class LockedSharesTest {
     assertThat(device.ask(device.unlockRequest(MAIN, "", "ada"), Unlocking.class).problem())
         .contains("people 1 of 2");
 
+    Ring.KeySet key = device.ring.key(MAIN).orElseThrow();
+    PublicRecord sharing = key.sharing(SigningMode.PARALLEL).orElseThrow();
+    device.locks.required(MAIN).requireStored();
+    assertThatThrownBy(() -> device.locks.withOpenShare(key, sharing, KeyShare::device))
+        .isInstanceOf(RefusalException.class);
+
     DeviceProtocol.Unlock unlock = device.unlockRequest(MAIN, "", "ada", "bo");
     assertThat(device.ask(unlock, Unlocking.class).open()).isTrue();
+    device.locks.required(MAIN).requireStored();
+    assertThat(device.locks.withOpenShare(key, sharing, KeyShare::device)).isEqualTo(1);
     assertSigns(device, attempt);
     SignedRequest asked = SignedRequest.verified(unlock.signedRequest(), device.ring);
     Prepare signIt =
