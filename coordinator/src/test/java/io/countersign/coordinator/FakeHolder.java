@@ -37,6 +37,9 @@ public final class FakeHolder {
 
   public Fault fault = Fault.NONE;
 
+  /** The automatic record for which it claims to have given a partial signature. */
+  public Octets promised = Octets.EMPTY;
+
   private final Ring ring;
   private final TestResharing shares;
   private final String name;
@@ -61,6 +64,9 @@ public final class FakeHolder {
       Ring.KeySet now = ring.key(m.key()).orElseThrow();
       return new ReshareMessage.Destroyed(
           DestructionReceipt.sign(ring, name, now, KeyEpochs.epoch(now), this::signed));
+    }
+    if (message instanceof ReshareMessage.AskPromise m) {
+      return new ReshareMessage.Promised(m.sequence(), promised);
     }
     ReshareOrder pending =
         ReshareOrder.pending(ring, Instant.now().plusSeconds(3600)).stream()

@@ -3,6 +3,7 @@ package io.countersign.device;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
+import io.countersign.device.internal.ledger.ConfigCommitment;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.device.internal.reshare.Participant;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -34,6 +35,7 @@ final class ReshareRunner {
   private final DeviceSetup setup;
   private final ActorRef<CoreMessage> device;
   private final Executor thread;
+  private final VaultShares storage;
   private final Participant participant;
   private final AtomicLong waiting = new AtomicLong();
   private final AtomicBoolean cleaning = new AtomicBoolean();
@@ -50,13 +52,14 @@ final class ReshareRunner {
     this.device = context.getSelf();
     this.thread =
         context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(DISPATCHER));
+    this.storage = new VaultShares(setup, locks);
     this.participant =
         new Participant(
             setup.name(),
             statement -> Octets.of(setup.identity().sign(statement.toByteArray())),
             setup.vault().engine(),
             setup.random(),
-            new VaultShares(setup, locks),
+            storage,
             this::shut);
   }
 
@@ -72,7 +75,7 @@ final class ReshareRunner {
   }
 
   /** Queues a message. It always gets exactly one reply. */
-  void ask(String from, DeviceProtocol.Reshare carrier) {
+  void ask(String from, DeviceProtocol.Reshare carrier, ConfigCommitment promise) {
     ReshareMessage message;
     try {
       message = ReshareMessage.of(carrier);
@@ -92,13 +95,29 @@ final class ReshareRunner {
     }
     thread.execute(
         () -> {
-          reply(from, answer(message));
+          reply(
+              from,
+              message instanceof ReshareMessage.AskPromise ask
+                  ? promised(ask, promise)
+                  : answer(message));
           waiting.addAndGet(-bytes);
         });
   }
 
   private void reply(String to, ReshareMessage message) {
     device.tell(new CoreMessage.Reshared(to, message));
+  }
+
+  private ReshareMessage promised(ReshareMessage.AskPromise ask, ConfigCommitment promise) {
+    boolean bound = promise.given() && promise.sequence() == ask.sequence();
+    try {
+      return new ReshareMessage.Promised(
+          ask.sequence(), bound ? storage.kept(promise.digest()) : Octets.EMPTY);
+    } catch (IOException e) {
+      String detail = setup.name() + " cannot use its disk: " + e.getMessage();
+      return Participant.declined(
+          ask, Refusal.of(Refusal.Code.NOT_READY, "reshare:storage", detail), 0);
+    }
   }
 
   private synchronized ReshareMessage answer(ReshareMessage message) {

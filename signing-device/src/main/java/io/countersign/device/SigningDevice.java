@@ -196,7 +196,7 @@ public final class SigningDevice {
   private Behavior<CoreMessage> onAsked(Asked asked) {
     front.tell(new DeviceFront.Taken(asked.from(), asked.bytes()));
     if (asked.message() instanceof DeviceProtocol.Reshare carrier) {
-      resharing.ask(asked.from(), carrier);
+      resharing.ask(asked.from(), carrier, state.ledger().promise());
       return Behaviors.same();
     }
     if (asked.message() instanceof DeviceProtocol.Rehearse rehearse) {

@@ -8,6 +8,7 @@ import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.log.LogEntry;
@@ -191,6 +192,16 @@ final class VaultShares implements ReshareStorage {
       throw new RefusalException(
           Code.NOT_READY, "reshare:storage", "the device cannot use its disk: " + e.getMessage());
     }
+  }
+
+  /** Returns the stored automatic record if it has this digest, and otherwise no bytes. */
+  Octets kept(Octets digest) throws IOException {
+    Path file = folder().resolve(AUTOMATIC_RECORD);
+    if (!Files.exists(file) || Files.size(file) > AutomaticRecord.MAX_BYTES) {
+      return Octets.EMPTY;
+    }
+    Octets document = Octets.of(Files.readAllBytes(file));
+    return document.sha256().equals(digest) ? document : Octets.EMPTY;
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord.Commit;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
@@ -144,6 +145,39 @@ class ReshareDeviceTest {
   }
 
   @Test
+  void aDeviceHandsBackTheRecordThatItSignedAndRefusesOneWhoseShareIsGone() throws Exception {
+    List<String> running = IntStream.rangeClosed(1, 5).mapToObj(Bench::device).toList();
+    for (int index = 1; index <= 5; index++) {
+      start(index, index <= 2 ? List.of(MAIN, RingRecord.SWA) : List.of(MAIN));
+    }
+    apply(new TestPeople(Bench.TEST_RING).take(ring, RingChange.of(ring).refresh(MAIN)));
+    ReshareOrder order = ReshareOrder.pending(ring, MAIN, Instant.now()).orElseThrow();
+    Commit commit = new TestRun(ring, order, 1, running, this::reshare).finish();
+    TestResharing records = new TestResharing(Bench.TEST_RING);
+    Octets document =
+        Octets.of(records.draft(ring, List.of(commit), List.of(), Instant.now()).octets());
+    SignedRequest request = records.request(ring, document.toByteArray(), Instant.now());
+    Plan plan = Bench.plan(request, SigningMode.PARALLEL, 1, 1, 2, 3);
+    DeviceProtocol prepare = Bench.prepare(request, plan, document, List.of());
+    long next = ring.sequence() + 1;
+    ReshareMessage askPromise = new ReshareMessage.AskPromise(next);
+
+    assertThat(ask("device-1", prepare)).isInstanceOf(DeviceProtocol.Voted.class);
+    assertThat(reshare("device-1", askPromise))
+        .isEqualTo(new ReshareMessage.Promised(next, Octets.EMPTY));
+    assertThat(ask("device-1", new TestAttempt(request, plan).signPartially()))
+        .isInstanceOf(DeviceProtocol.PartiallySigned.class);
+    assertThat(reshare("device-1", askPromise))
+        .isEqualTo(new ReshareMessage.Promised(next, document));
+
+    for (Path file : new ShareFiles(shares("device-2")).of(MAIN, commit.shared().keyId())) {
+      Files.delete(file);
+    }
+    assertThat(ask("device-2", prepare).toString()).contains("share:lost");
+    assertThat(shares("device-2").resolve("automatic-record.unsigned")).doesNotExist();
+  }
+
+  @Test
   void declinesAMessageThatItCannotRead() throws Exception {
     start(4);
 
@@ -170,7 +204,6 @@ class ReshareDeviceTest {
     }
   }
 
-  /** Starts a device with its shares of the main key. Device 4 has no share and no directory. */
   @Test
   void aRefusedUnlockMessageIsLogged() throws IOException {
     start(4);
@@ -190,14 +223,21 @@ class ReshareDeviceTest {
                                 && Assertions.contentOf(file.toFile()).contains("unlock:request")));
   }
 
+  /** Starts a device with its shares of the main key. Device 4 has no share and no directory. */
   private void start(int index) throws IOException {
+    start(index, index == 4 ? List.of() : List.of(MAIN));
+  }
+
+  private void start(int index, List<String> keys) throws IOException {
     String name = Bench.device(index);
-    if (index != 4) {
+    if (!keys.isEmpty()) {
       try (Passphrase passphrase = passphrase();
           VaultKey key = ShareSealing.newVault(passphrase, CHEAP, Bench.ENGINE)) {
-        for (var family : Bench.mainKey().families().keySet()) {
-          var share = Bench.TEST_RING.dealing(MAIN).share(family, index);
-          ShareVault.write(shares(name), MAIN, Bench.party(index).serial(), share, key);
+        for (String held : keys) {
+          for (var family : ring.key(held).orElseThrow().families().keySet()) {
+            var share = Bench.TEST_RING.dealing(held).share(family, index);
+            ShareVault.write(shares(name), held, Bench.party(index).serial(), share, key);
+          }
         }
       }
     }

@@ -11,7 +11,10 @@ import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
+import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
@@ -67,6 +70,20 @@ class RestoredDeviceTest {
 
     sign(custody -> custody.with(new Custody.Restore("second", device, "copy")));
     assertThatCode(() -> check(document)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void votesForNoAutomaticRecord() {
+    new TestPeople(Bench.TEST_RING).take(ring, RingChange.of(ring).refresh(TestRing.MAIN));
+    TestResharing resharing = new TestResharing(Bench.TEST_RING);
+    ReshareOrder order = ReshareOrder.pending(ring, Bench.NOW).get(0);
+    byte[] commit =
+        resharing.draft(ring, List.of(resharing.run(order)), List.of(), Bench.NOW).octets();
+    SignedRequest request = resharing.request(ring, commit, Bench.NOW);
+    var plan = Bench.plan(request, SigningMode.PARALLEL, 1, 1, 2, 4);
+
+    assertThatThrownBy(() -> check(Bench.prepare(request, plan, Octets.of(commit), List.of())))
+        .hasMessageContaining("restore confirm");
   }
 
   @Test

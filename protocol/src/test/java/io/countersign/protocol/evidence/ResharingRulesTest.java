@@ -14,9 +14,11 @@ import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.RecordName;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.reshare.internal.Run;
 import io.countersign.protocol.testing.RecordRequests;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
+import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
@@ -59,6 +61,28 @@ class ResharingRulesTest extends PeopleRingFixture {
     assertThatThrownBy(() -> resharing.draft(ring, List.of(commit), List.of(), at))
         .isInstanceOf(EvidenceException.class)
         .hasMessageContaining(reason);
+  }
+
+  @Test
+  void aCoordinatorCannotUseUpTheEpochNumbers() {
+    TestRing made = TestRing.of(2, 4, 2, 2);
+    Ring four = made.freshRing();
+    TestResharing runs = new TestResharing(made);
+    new TestPeople(made).take(four, RingChange.of(four).refresh(MAIN));
+    ReshareOrder first = ReshareOrder.pending(four, MAIN, now).orElseThrow();
+    Run.requireEpoch(first, 4096);
+    assertThatThrownBy(() -> Run.requireEpoch(first, 4097)).hasMessageContaining("cannot follow");
+
+    for (int i = 0; i <= ReshareOrder.PROMPT_CATCH_UPS; i++) {
+      runs.commit(four, MAIN, "device-" + (3 + i % 2));
+    }
+    Instant since = KeyEpochs.since(four, four.key(MAIN).orElseThrow());
+    Instant due = since.plus(ReshareOrder.CATCH_UP_PAUSE);
+    List<Commit> next = List.of(runs.run(ReshareOrder.pending(four, MAIN, due).orElseThrow()));
+
+    assertThatThrownBy(() -> runs.draft(four, next, List.of(), due.minusSeconds(1)))
+        .hasMessageContaining("no resharing of key main is pending");
+    runs.take(four, runs.draft(four, next, List.of(), due));
   }
 
   @Test

@@ -37,6 +37,7 @@ public final class CustodyDriver {
    */
   public record Context(Ring ring, Health health, Instant wallClock, Instant monotonicNow) {}
 
+  private final Promises promises = new Promises();
   private final RecordSigning record;
   private final Receipts receipts = new Receipts();
   private Map<Octets, OrderProgress> orders = Map.of();
@@ -48,7 +49,7 @@ public final class CustodyDriver {
    * @param identity the coordinator's identity key; {@link CustodyEffect.Compute} jobs use it too
    */
   public CustodyDriver(String coordinator, Jws.Signer identity) {
-    this.record = new RecordSigning(coordinator, identity);
+    this.record = new RecordSigning(coordinator, identity, promises);
   }
 
   /** Takes one step, and returns its effects. */
@@ -57,6 +58,9 @@ public final class CustodyDriver {
     update(turn);
     take(turn, input);
     if (recovered) {
+      if (!orders.isEmpty() || !turn.ring().policy().custody().leaving().isEmpty()) {
+        promises.ask(turn);
+      }
       record.settle(turn);
       receipts.ask(turn);
       for (OrderProgress order : orders.values()) {
@@ -78,6 +82,7 @@ public final class CustodyDriver {
     }
     orders = pending;
     receipts.update(turn);
+    promises.update(turn);
   }
 
   private void take(Turn turn, CustodyInput input) {
@@ -87,7 +92,11 @@ public final class CustodyDriver {
     } else if (input instanceof CustodyInput.FromDevice m) {
       onReply(turn, m);
     } else if (input instanceof CustodyInput.RecordRequested m) {
-      record.on(turn, m);
+      if (record.on(turn, m).contains(AutomaticRecord.SHARE_LOST)) {
+        orders.values().stream()
+            .filter(order -> order.result().isPresent())
+            .forEach(order -> order.fail(turn, "a device has lost a share that it acknowledged"));
+      }
     } else if (input instanceof CustodyInput.Checked m) {
       orders.values().forEach(order -> order.on(turn, m));
     } else if (input instanceof CustodyInput.Drafted m) {
@@ -113,6 +122,8 @@ public final class CustodyDriver {
     OrderProgress order = orders.get(message.order());
     if (message instanceof ReshareMessage.Destroyed destroyed) {
       receipts.on(turn, reply.device(), destroyed.receipt());
+    } else if (message instanceof ReshareMessage.Promised promised) {
+      promises.on(turn, reply.device(), promised);
     } else if (order != null) {
       order.on(turn, reply.device(), message);
     }
@@ -165,6 +176,11 @@ public final class CustodyDriver {
     }
     if (record.isBusy()) {
       return Optional.of(record.stage(turn));
+    }
+    if (order.result().isPresent() && record.isHeld(turn)) {
+      String note =
+          "a device refused the commit; if it was restored, run 'countersign restore confirm'";
+      return Optional.of(OrderViews.Stage.waiting(true, note));
     }
     if (givesWay(order)) {
       return Optional.of(OrderViews.Stage.waiting(false, "a request for another record is open"));

@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.custody;
 
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
@@ -22,14 +23,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drafts an automatic record, and has it signed and applied. It never drafts a second record for
- * one number: a device that gave a partial signature signs no other, so the ring could be left
- * unable to sign that number. Instead it requests the same document again, which after a restart it
- * takes from the journal, until any record with that number is in force.
+ * Drafts an automatic record, and has it signed and applied. A device that gave a partial signature
+ * signs no other record of that number. So the same document is requested again, also after a
+ * restart, and one of the devices' {@link Promises} comes before a new draft.
+ *
+ * <p>A record is given up if its request fails and a device has refused it for good. Nothing is
+ * then requested until its votes have lapsed, nor while another request for a record is open.
  */
 final class RecordSigning {
   /** Validity of one request, and so the longest that a vote for it blocks other records. */
-  static final Duration VALIDITY = AutomaticRecord.MAX_VALIDITY;
+  static final Duration VALIDITY = Duration.ofMinutes(10);
 
   private static final Duration REPEAT = Duration.ofSeconds(2);
 
@@ -56,17 +59,33 @@ final class RecordSigning {
   /** The ids of requesters' open requests for a record. */
   private final Set<String> others = new HashSet<>();
 
+  private final Promises promises;
+
+  /** The digests of the documents that were given up for number {@link #heldSequence}. */
+  private final Set<Octets> abandoned = new HashSet<>();
+
+  private long heldSequence;
+
+  /** The end of their votes, in epoch seconds. */
+  private long heldUntil;
+
   private @Nullable Draft draft;
+
+  /** True if a device refused the last of them for good, so that people may have to act. */
+  private boolean yielding;
+
   private boolean drafting;
   private int failedDrafts;
   private Instant draftNotBefore = Instant.MIN;
 
-  RecordSigning(String coordinator, Jws.Signer identity) {
+  RecordSigning(String coordinator, Jws.Signer identity, Promises promises) {
+    this.promises = promises;
     this.coordinator = coordinator;
     this.identity = identity;
   }
 
-  void on(Turn turn, CustodyInput.RecordRequested changed) {
+  /** Returns the devices' failed checks if the record is given up now, and otherwise none. */
+  List<String> on(Turn turn, CustodyInput.RecordRequested changed) {
     RequestState state = changed.state();
     RequestView view = changed.view();
     if (!AutomaticRecord.isDeclared(turn.ring(), state.resolved().request())) {
@@ -74,14 +93,22 @@ final class RecordSigning {
       if (state.isOpen()) {
         others.add(view.id());
       }
-      return;
+      return List.of();
     }
     // A standby may read requests before it has the records that precede them.
     long sequence = Long.parseLong(view.name().split("-", -1)[1]);
     if (sequence <= turn.ring().sequence() || (draft != null && sequence < draft.sequence)) {
-      return;
+      return List.of();
     }
     Octets document = state.resolved().content().orElseThrow();
+    Optional<String> signed = state.signature().flatMap(state.resolved()::ringRecord);
+    boolean superseded =
+        draft == null
+            ? abandoned.contains(document.sha256())
+            : draft.sequence == sequence && !draft.document.equals(document);
+    if (superseded && !state.isOpen() && signed.isEmpty()) {
+      return List.of();
+    }
     Draft known =
         draft != null && draft.document.equals(document) ? draft : new Draft(sequence, document);
     draft = known;
@@ -90,18 +117,50 @@ final class RecordSigning {
     }
     if (state.isOpen()) {
       known.open.put(view.id(), view);
-      return;
+      return List.of();
     }
     boolean wasOpen = known.open.remove(view.id()) != null;
-    Optional<String> signed = state.signature().flatMap(state.resolved()::ringRecord);
     if (signed.isPresent()) {
       known.signed = signed.get();
       known.next = turn.now().plus(REPEAT); // The request has just offered it.
-    } else {
-      known.refusal = view.state().equals(RequestView.REFUSED) ? view.reason() : "";
-      known.failures += wasOpen || known.failures == 0 ? 1 : 0;
-      known.next = turn.pauseAfter(known.failures);
+      return List.of();
     }
+    boolean refused = view.state().equals(RequestView.REFUSED);
+    known.refusal = refused ? view.reason() : "";
+    known.failures += (wasOpen && refused) || known.failures == 0 ? 1 : 0;
+    known.next = turn.pauseAfter(known.failures);
+    return known.open.isEmpty() && known.signed == null ? failed(turn, known, state) : List.of();
+  }
+
+  private List<String> failed(Turn turn, Draft known, RequestState state) {
+    promises.askAgain();
+    List<String> checks =
+        state.excluded().values().stream()
+            .map(RequestEvent.Exclusion::check)
+            .filter(AutomaticRecord.LASTING_REFUSALS::contains)
+            .distinct()
+            .sorted()
+            .toList();
+    if (checks.isEmpty() && !promises.hasOtherThan(known.document)) {
+      return checks;
+    }
+    if (heldSequence != known.sequence) {
+      abandoned.clear();
+    }
+    abandoned.add(known.document.sha256());
+    heldSequence = known.sequence;
+    heldUntil = Math.max(heldUntil, state.resolved().request().notAfter());
+    yielding = !checks.isEmpty();
+    draft = null;
+    String reason = yielding ? String.join(", ", checks) : "record:other";
+    turn.log("automatic-record-abandoned", Map.of("sequence", known.sequence, "reason", reason));
+    return checks;
+  }
+
+  /** Returns true while no record may be requested, because one was given up. */
+  boolean isHeld(Turn turn) {
+    return heldSequence > turn.ring().sequence()
+        && (turn.wallClock().getEpochSecond() <= heldUntil || (yielding && isContested()));
   }
 
   void on(Turn turn, CustodyInput.Drafted drafted) {
@@ -119,6 +178,9 @@ final class RecordSigning {
   void settle(Turn turn) {
     if (draft != null && draft.sequence <= turn.ring().sequence()) {
       draft = null;
+    }
+    if (draft == null && !isHeld(turn)) {
+      draft = promises.next().map(one -> new Draft(turn.ring().sequence() + 1, one)).orElse(null);
     }
     Draft current = draft;
     if (current == null || turn.now().isBefore(current.next)) {
@@ -142,7 +204,7 @@ final class RecordSigning {
 
   /** Starts to draft the next record, unless one is on its way. */
   void begin(Turn turn, List<AutomaticRecord.Commit> commits, List<String> departures) {
-    if (isBusy() || turn.now().isBefore(draftNotBefore)) {
+    if (isBusy() || isHeld(turn) || turn.now().isBefore(draftNotBefore)) {
       return;
     }
     drafting = true;

@@ -4,6 +4,7 @@ import io.countersign.coordinator.internal.combine.CombineOutcome;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.thresholdrsa.Culprit;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
@@ -117,7 +118,9 @@ final class DeviceReplyHandler {
     String reason = name + " refused: " + refusal.check() + ": " + refusal.detail();
     boolean unwilling =
         refusal.code() == Refusal.Code.BAD_REQUEST
-            || (refusal.code() == Refusal.Code.NOT_AUTHORIZED && refusal.need() == 0);
+            || (refusal.code() == Refusal.Code.NOT_AUTHORIZED && refusal.need() == 0)
+            || (AutomaticRecord.LASTING_REFUSALS.contains(refusal.check())
+                && AutomaticRecord.isDeclared(step.ring(), step.resolved().request()));
     // Exclude a device only if it rejects the request itself. After its vote, a refusal concerns
     // only the attempt. A device that is behind on configuration may refuse for that reason alone.
     boolean forGood =

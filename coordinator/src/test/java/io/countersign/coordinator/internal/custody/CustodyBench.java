@@ -135,6 +135,14 @@ final class CustodyBench {
     return report(open.apply(new RequestEvent.Expired(now.getEpochSecond()), ring));
   }
 
+  /** Lets a request expire that the first device has refused for good. */
+  RequestState refuse(RequestState open, String check) {
+    var exclusions = List.of(new RequestEvent.Exclusion(1, check, false));
+    return expire(
+        open.apply(
+            new RequestEvent.AttemptFailed(0, check, exclusions, now.getEpochSecond()), ring));
+  }
+
   /** Signs the last request that the driver submitted, and leaves it to the driver to apply it. */
   void sign() {
     String input = new String(lastSubmitted().content().toByteArray(), StandardCharsets.US_ASCII);

@@ -185,6 +185,56 @@ class CustodyDriverTest {
   }
 
   @Test
+  void withoutAJournalThePromisedRecordIsFinishedAndAFalsePromiseIgnored() {
+    refresh();
+    Octets promised = bench.lastSubmitted().content();
+    bench.holders.get("device-1").promised =
+        Octets.of(TestPeople.draft(bench.ring, change().revoke(TestRing.VISITOR)).octets());
+    bench.holders.get("device-2").promised = promised;
+    bench.submitted.clear();
+    bench.restart();
+
+    assertThat(bench.submitted).extracting(CustodyEffect.Submit::content).containsExactly(promised);
+    assertThat(bench.unreadable).hasSize(1);
+    bench.holders.names().forEach(name -> bench.holders.get(name).promised = Octets.EMPTY);
+    bench.sign();
+    assertThat(bench.main().epoch()).isEqualTo(1);
+  }
+
+  @Test
+  void aPromiseThatIsLearnedLateReplacesTheDraftOnceItsRequestHasFailed() {
+    refresh();
+    Octets promised = bench.lastSubmitted().content();
+    bench.holders.get("device-2").promised = promised;
+    bench.lost = (to, m) -> m instanceof ReshareMessage.AskPromise;
+    bench.restart();
+    assertThat(bench.lastSubmitted().content()).isNotEqualTo(promised);
+    RequestState open = bench.accept();
+
+    bench.lost = (to, m) -> false;
+    bench.tick(RecordSigning.VALIDITY.plusSeconds(1));
+    bench.expire(open);
+    assertThat(bench.lastSubmitted().content()).isEqualTo(promised);
+  }
+
+  @Test
+  void theCommitOfALostShareIsGivenUpAndOtherRecordsGoFirst() {
+    refresh();
+    bench.refuse(bench.accept(), "share:lost");
+    bench.tick(Duration.ofMinutes(1));
+    assertThat(bench.logged("reshare-acknowledged", "epoch")).containsExactly(1L, 2L);
+
+    byte[] other = TestPeople.draft(bench.ring, change().revoke(TestRing.VISITOR)).octets();
+    RequestState open = bench.accept(MADE.adminRequest(other, Instant.now()), Octets.of(other));
+    bench.tick(RecordSigning.VALIDITY);
+    assertThat(bench.submitted).hasSize(1);
+
+    bench.expire(open);
+    bench.sign();
+    assertThat(bench.main().epoch()).isEqualTo(2);
+  }
+
+  @Test
   void ifAnotherRecordTakesTheNumberTheSameSharingIsCommittedNext() {
     refresh();
     bench.accept();

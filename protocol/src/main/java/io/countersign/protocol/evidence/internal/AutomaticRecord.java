@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -41,6 +42,12 @@ public final class AutomaticRecord {
 
   /** The longest validity of a request, and so the longest that its votes block other records. */
   public static final Duration MAX_VALIDITY = Duration.ofHours(1);
+
+  /** The check of a device that no longer has a share that the record commits. */
+  public static final String SHARE_LOST = "share:lost";
+
+  /** The checks after which asking the same device again for the same record is useless. */
+  public static final Set<String> LASTING_REFUSALS = Set.of(SHARE_LOST, "share:restored");
 
   private static final Pattern NAME = Pattern.compile("automatic-[0-9]+-of-.+");
 

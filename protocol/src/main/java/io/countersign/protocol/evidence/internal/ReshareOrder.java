@@ -16,6 +16,7 @@ import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.ResharePlan;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.thresholdrsa.Threshold;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,13 @@ public record ReshareOrder(
     List<KeyRecord.Device> sources) {
 
   /** The most by which one resharing raises the epoch, so that none can use up the numbers. */
-  public static final int MAX_EPOCH_STEP = 1 << 20;
+  public static final int MAX_EPOCH_STEP = 1 << 12;
+
+  /** A key's first resharings, which a catch-up may follow at once. */
+  public static final int PROMPT_CATCH_UPS = 8;
+
+  /** The wait for every later catch-up. A coordinator can cause one by leaving out a device. */
+  public static final Duration CATCH_UP_PAUSE = Duration.ofHours(1);
 
   /** The value of {@link Custody.Reshare#ordered} for an implied refresh. */
   private static final long IMPLIED = -1;
@@ -88,7 +95,7 @@ public record ReshareOrder(
     }
     boolean due = nextRefresh(ring, key).filter(at -> !now.isBefore(at)).isPresent();
     List<String> absent = KeyEpochs.absent(ring, name);
-    if (!due && absent.isEmpty()) {
+    if (!due && (absent.isEmpty() || !mayCatchUp(ring, key, now))) {
       return Optional.empty();
     }
     Custody.Reshare same =
@@ -98,6 +105,11 @@ public record ReshareOrder(
     return Optional.of(of(ring, key, same, due ? Reason.SCHEDULED : Reason.CATCH_UP))
         .filter(order -> (due || behind) && order.sources.size() >= same.threshold())
         .filter(order -> CustodyEffects.strandedClass(ring.policy(), same).isEmpty());
+  }
+
+  private static boolean mayCatchUp(Ring ring, Ring.KeySet key, Instant now) {
+    return KeyEpochs.former(ring, key).size() <= PROMPT_CATCH_UPS
+        || !now.isBefore(KeyEpochs.since(ring, key).plus(CATCH_UP_PAUSE));
   }
 
   /** Returns the time of a key's next scheduled refresh, if it has a schedule. */

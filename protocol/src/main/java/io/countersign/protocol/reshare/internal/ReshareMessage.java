@@ -16,12 +16,13 @@ import java.util.List;
  *   Deliver       each target, t times  Received, Complained; to the last one Acknowledged or Tried
  *   Confirm       each target (plain)   Acknowledged
  *   AskReceipt    old holders           Destroyed, once the device has applied the commit
+ *   AskPromise    admin key's holders   Promised
  * </pre>
  *
  * <p>Every request may be repeated, and may be answered with {@link Declined}.
  */
 public sealed interface ReshareMessage {
-  /** Returns the 32-byte id of the order; empty for a destruction receipt. */
+  /** Returns the 32-byte id of the order; empty for a destruction receipt or a promise. */
   Octets order();
 
   /** Returns the number of the new epoch, which also numbers the runs of an order. */
@@ -191,6 +192,36 @@ public sealed interface ReshareMessage {
     @Override
     public int epoch() {
       return receipt.epoch();
+    }
+  }
+
+  /** Asks for the automatic record of this number for which a device gave a partial signature. */
+  record AskPromise(long sequence) implements ReshareMessage {
+    @Override
+    public Octets order() {
+      return Octets.EMPTY;
+    }
+
+    @Override
+    public int epoch() {
+      return 0;
+    }
+  }
+
+  /**
+   * The reply to {@link AskPromise}.
+   *
+   * @param document the only record of this number that the device still signs; empty if none
+   */
+  record Promised(long sequence, Octets document) implements ReshareMessage {
+    @Override
+    public Octets order() {
+      return Octets.EMPTY;
+    }
+
+    @Override
+    public int epoch() {
+      return 0;
     }
   }
 

@@ -136,7 +136,7 @@ public final class PrepareChecks {
       if (acknowledged && holdings.lacks(key, entry.families().get(0).toRecord().keyId())) {
         throw new RefusalException(
             Code.NOT_READY,
-            "share:lost",
+            AutomaticRecord.SHARE_LOST,
             "%s no longer has the new share of key %s that this record commits: run 'countersign admin refresh %s'"
                 .formatted(self.name(), key, key));
       }
@@ -196,9 +196,12 @@ public final class PrepareChecks {
                     self.name() + " holds no share of key " + key.name()));
   }
 
-  /** A device that was restored from a backup only helps to sign the record that says so. */
+  /**
+   * Until a record lists its restore, a device signs only records that people approved. It has
+   * forgotten its partial signatures, so a coordinator alone could make it sign a second record.
+   */
   private void checkRestore(SigningRequest request) {
-    if (!request.purpose().equals(Purposes.ADMIN)) {
+    if (!request.purpose().equals(Purposes.ADMIN) || AutomaticRecord.isDeclared(ring, request)) {
       requireListed(ring, self.name(), holdings.restoreId());
     }
   }
