@@ -115,7 +115,10 @@ class DrivenResharingTest {
     if (effect instanceof CustodyEffect.Compute compute) {
       return Optional.of(compute.job().get());
     }
-    if (effect instanceof CustodyEffect.Send send && replies-- > 0) {
+    if (effect instanceof CustodyEffect.Send send
+        && !(ReshareMessage.of((DeviceProtocol.Reshare) send.message())
+            instanceof ReshareMessage.AskPromise)
+        && replies-- > 0) {
       ReshareMessage answer =
           Objects.requireNonNull(devices.get(send.device()))
               .participant

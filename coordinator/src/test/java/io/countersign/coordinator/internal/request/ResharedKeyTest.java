@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Refusal;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +79,26 @@ class ResharedKeyTest {
 
     assertThat(bench.stored.attempts()).isEqualTo(2);
     assertThat(bench.view().signers()).containsExactly("device-1", "device-2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"share:lost", "share:restored"})
+  void anAutomaticRecordIsRefusedOnceTooFewDevicesCanSignIt(String check) {
+    new TestPeople(made).take(ring, RingChange.of(ring).refresh(TestRing.MAIN));
+    bench.devices.forEachName(bench::up);
+    TestResharing resharing = new TestResharing(made);
+    var commit = resharing.run(ReshareOrder.pending(ring, bench.now).get(0));
+    byte[] document = resharing.draft(ring, List.of(commit), List.of(), bench.now).octets();
+    bench.feed(
+        new RequestInput.Submitted(
+            resharing.request(ring, document, bench.now), Optional.of(Octets.of(document))));
+
+    for (int i = 0; i < 2; i++) {
+      bench.refuse(bench.view().signers().get(0), Refusal.of(Refusal.Code.NOT_READY, check, "no"));
+    }
+
+    assertThat(bench.view().state()).isEqualTo("refused");
+    assertThat(bench.stored.excluded().values()).hasSize(2).allMatch(e -> e.check().equals(check));
   }
 
   @Test

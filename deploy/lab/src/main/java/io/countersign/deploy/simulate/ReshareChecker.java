@@ -185,7 +185,9 @@ final class ReshareChecker {
           ring().keysOf(device.name()).stream()
               .flatMap(key -> key.families().values().stream())
               .toList();
-      folder(device.name()).besides(current).forEach(file -> found.add(device.name() + "/" + file));
+      folder(device.name()).besides(current).stream()
+          .filter(file -> !file.equals("automatic-record.unsigned")) // It holds no secret.
+          .forEach(file -> found.add(device.name() + "/" + file));
     }
     return found;
   }
