@@ -101,6 +101,7 @@ public record Custody(
    * @param kind {@link #BACKUP} or {@link #STANDBY}
    * @param need the number of custodians who open it
    * @param keyIds the sharings that the party held then, as {@link KeyEpochs#keyIds}
+   * @param locks the locks of those shares, which the copy keeps when cards change
    */
   public record Copy(
       String id,
@@ -108,13 +109,39 @@ public record Custody(
       String kind,
       int need,
       List<Custodian> custodians,
-      List<String> keyIds) {
+      List<String> keyIds,
+      List<Lock> locks) {
     public static final String BACKUP = "backup";
     public static final String STANDBY = "standby";
 
     public Copy {
       custodians = List.copyOf(custodians);
       keyIds = List.copyOf(keyIds);
+      locks = List.copyOf(locks);
+    }
+
+    /** Creates a copy that holds no locked share. */
+    public Copy(
+        String id,
+        String party,
+        String kind,
+        int need,
+        List<Custodian> custodians,
+        List<String> keyIds) {
+      this(id, party, kind, need, custodians, keyIds, List.of());
+    }
+  }
+
+  /**
+   * The lock of a share in a {@link Copy}.
+   *
+   * @param need the number of cards that open it
+   * @param cards each as its holder's name, a colon, and 16 hex digits of the SHA-256 of its
+   *     agreement key
+   */
+  public record Lock(String key, int need, List<String> cards) {
+    public Lock {
+      cards = List.copyOf(cards);
     }
   }
 

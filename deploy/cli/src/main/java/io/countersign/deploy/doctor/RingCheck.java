@@ -6,6 +6,7 @@ import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +24,19 @@ public final class RingCheck {
   /** Runs all checks. A failed check does not prevent the others. */
   public Diagnosis examine() throws InterruptedException {
     String name = "ring " + ring.path().getFileName();
-    if (!Files.isDirectory(ring.path())) {
-      return Diagnosis.group(name, List.of(missing()));
-    }
     List<Diagnosis> parts = new ArrayList<>();
+    for (Path staged : ring.stagedRestores()) {
+      parts.add(
+          Diagnosis.of(
+              "restore",
+              Verdict.NOTE,
+              staged
+                  + " holds the decrypted files of an unfinished restore: repeat countersign restore, or delete it"));
+    }
+    if (!Files.isDirectory(ring.path())) {
+      parts.add(missing());
+      return Diagnosis.group(name, parts);
+    }
     parts.add(MachineCheck.of(ring.path()));
     for (String node : ring.nodeNames()) {
       parts.add(NodeCheck.of(ring.node(node), clock));

@@ -31,6 +31,28 @@ public record RingFolder(Path path) {
     return path.resolveSibling("." + path.getFileName() + ".ceremony");
   }
 
+  /** Returns the sibling directory in which restores work. */
+  public Path restoring() {
+    return path.resolveSibling("." + path.getFileName() + ".restoring");
+  }
+
+  /** Returns the directory into which a party's backup is decrypted. */
+  public Path stagedRestore(String party) {
+    return restoring().resolve(party + ".new");
+  }
+
+  /** Returns each {@link #stagedRestore} that exists. */
+  public List<Path> stagedRestores() {
+    if (!Files.isDirectory(restoring())) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(restoring())) {
+      return entries.filter(entry -> entry.toString().endsWith(".new")).sorted().toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Returns the file of configuration record 0, a compact JWS. */
   public Path record() {
     return path.resolve("ring.jws");

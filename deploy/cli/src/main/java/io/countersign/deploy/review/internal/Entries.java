@@ -315,6 +315,9 @@ final class Entries {
           "sharings",
           copy.keyIds().size() + ", " + Fingerprints.of(String.join(",", copy.keyIds())));
     }
+    for (Custody.Lock lock : copy.locks()) {
+      fields.put("lock of key " + lock.key(), lock.need() + " of " + or(lock.cards(), "nobody"));
+    }
   }
 
   private static String keys(List<String> keys) {

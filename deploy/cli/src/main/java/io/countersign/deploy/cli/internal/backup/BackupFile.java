@@ -163,8 +163,14 @@ record BackupFile(
     }
   }
 
+  /** Returns the SHA-256 of all that the party signed, in hex. */
+  String fingerprint() {
+    return digest.hex();
+  }
+
   /**
-   * Checks that the party signed the header and the whole file, with a key that it has or had.
+   * Checks that the party signed the header and the whole file, with its present key. A former key
+   * may have been stolen, so pass the ring at its latest record.
    *
    * @throws CommandFailure if it did not
    */
@@ -174,6 +180,12 @@ record BackupFile(
             .filter(party -> party.serial().equals(signedHeader.keyId()))
             .findFirst()
             .orElseThrow(() -> damaged(path, "no party of the ring signed it"));
+    if (!signer.serial().equals(ring.party(header.party()).orElseThrow().serial())) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s is stale or forged, because a former identity key of %s signed it: use a newer backup"
+              .formatted(path, header.party()));
+    }
     try {
       signedHeader.verify("ES256", signer.serial(), signer::verify, "backup");
     } catch (EvidenceException e) {

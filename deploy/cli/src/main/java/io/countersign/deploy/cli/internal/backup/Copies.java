@@ -5,10 +5,12 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.thresholdrsa.Enc;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,7 +23,7 @@ public final class Copies {
   /**
    * The state of a copy, as {@code backup list} shows it.
    *
-   * @param state one of the constants; partly stale means that only some keys have new shares
+   * @param state one of the constants; partly stale means that only some keys are affected
    * @param reason why it is not current, or empty
    */
   public record View(
@@ -54,11 +56,49 @@ public final class Copies {
   /** Drafts a copy of a party as it is now. The same wish gives the same entry. */
   static Custody.Copy draft(
       Ring ring, Ring.Party party, String kind, int need, List<Custody.Custodian> custodians) {
+    List<Custody.Lock> locks =
+        ring.keysOf(party.name()).stream()
+            .map(Ring.KeySet::name)
+            .filter(ring.policy().custody()::isLocked)
+            .map(key -> lock(key, Keepers.of(ring, key, party.name())))
+            .toList();
     Custody.Copy content =
         new Custody.Copy(
-            "", party.name(), kind, need, custodians, KeyEpochs.keyIds(ring, party.name()));
+            "", party.name(), kind, need, custodians, KeyEpochs.keyIds(ring, party.name()), locks);
     return new Custody.Copy(
-        id(content, party, party.tls()), party.name(), kind, need, custodians, content.keyIds());
+        id(content, party, party.tls()),
+        party.name(),
+        kind,
+        need,
+        custodians,
+        content.keyIds(),
+        locks);
+  }
+
+  static Custody.Lock lock(String key, Keepers keepers) {
+    return new Custody.Lock(
+        key,
+        keepers.need(),
+        keepers.cards().stream()
+            .map(
+                card -> card.name() + ":" + card.agreement().sha256().hex().substring(0, ID_DIGITS))
+            .toList());
+  }
+
+  /** Returns the reason why the cards in force cannot open a copy's share of a key, if so. */
+  private static Optional<String> lockedOut(Ring ring, Custody.Copy copy, String key) {
+    for (Custody.Lock lock : copy.locks()) {
+      if (lock.key().equals(key)) {
+        List<String> inForce = lock(key, Keepers.of(ring, key, copy.party())).cards();
+        long left = lock.cards().stream().filter(inForce::contains).count();
+        if (left < lock.need()) {
+          return Optional.of(
+              "its lock of key %s needs %d cards, and has only %d still in force"
+                  .formatted(key, lock.need(), left));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** The id also covers the party's identity and TLS keys, so it shows when those were replaced. */
@@ -72,13 +112,17 @@ public final class Copies {
             .number(copy.need())
             .text(String.join(",", copy.keyIds()));
     copy.custodians().forEach(one -> all.text(one.name()).text(one.agreement()));
+    copy.locks()
+        .forEach(
+            lock -> all.text(lock.key()).number(lock.need()).text(String.join(",", lock.cards())));
     return all.sha256().hex().substring(0, ID_DIGITS);
   }
 
-  /** Returns the party's keys of which a copy has the present shares. */
+  /** Returns the party's keys of which a copy has the present shares, in a form that opens. */
   static List<Ring.KeySet> usableKeys(Ring ring, Custody.Copy copy) {
     return ring.keysOf(copy.party()).stream()
         .filter(key -> copy.keyIds().containsAll(key.record().families().values()))
+        .filter(key -> lockedOut(ring, copy, key.name()).isEmpty())
         .toList();
   }
 
@@ -101,7 +145,7 @@ public final class Copies {
       reason = party.name() + " has a new identity or TLS key";
     } else if (!lacking.isEmpty()) {
       state = usable.isEmpty() ? View.STALE : View.PARTLY_STALE;
-      reason = "the shares of key " + String.join(", ", lacking) + " were refreshed or added since";
+      reason = whyLacking(ring, copy, lacking);
     }
     return new View(
         copy.id(),
@@ -111,6 +155,18 @@ public final class Copies {
         copy.custodians().stream().map(Custody.Custodian::name).toList(),
         state,
         reason);
+  }
+
+  private static String whyLacking(Ring ring, Custody.Copy copy, List<String> keys) {
+    List<String> reasons = new ArrayList<>();
+    List<String> refreshed = new ArrayList<>();
+    keys.forEach(
+        key -> lockedOut(ring, copy, key).ifPresentOrElse(reasons::add, () -> refreshed.add(key)));
+    if (!refreshed.isEmpty()) {
+      reasons.add(
+          "the shares of key " + String.join(", ", refreshed) + " were refreshed or added since");
+    }
+    return String.join(", and ", reasons);
   }
 
   /** Returns all copies, oldest first. */
@@ -182,6 +238,32 @@ public final class Copies {
               .formatted(view.reason()));
     }
     return copy;
+  }
+
+  /**
+   * Returns a warning for a custodian who is asked to open a copy that is not current.
+   *
+   * @throws CommandFailure if its party is revoked
+   */
+  static Optional<String> requireReleasable(Ring ring, BackupHeader header) {
+    if (ring.revokes(header.party())) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s is revoked, so its backup cannot be restored: release nothing, and tell the ring's administrators"
+              .formatted(header.party()));
+    }
+    Optional<View> listed =
+        ring.policy()
+            .custody()
+            .copy(header.copy())
+            .filter(copy -> copy.party().equals(header.party()))
+            .map(copy -> view(ring, copy));
+    if (listed.isEmpty()) {
+      return Optional.of("record %d does not list this copy".formatted(ring.sequence()));
+    }
+    return listed
+        .filter(view -> !view.current())
+        .map(view -> "this copy is %s, because %s".formatted(view.state(), view.reason()));
   }
 
   private static CommandFailure refused(BackupFile file, String why) {

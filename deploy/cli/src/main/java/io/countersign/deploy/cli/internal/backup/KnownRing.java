@@ -43,8 +43,9 @@ final class KnownRing {
     @Option(
         names = "--fingerprint",
         paramLabel = "HEX",
-        description = "The ring's fingerprint, if this machine does not know the ring.")
-    private String fingerprint = "";
+        description =
+            "A file's fingerprint as 'backup' printed it, once for each file; or the ring's. A machine that does not know the ring needs either.")
+    private List<String> fingerprints = new ArrayList<>();
 
     @Option(
         names = "--welcome",
@@ -79,20 +80,15 @@ final class KnownRing {
   static KnownRing of(RingOptions where, Options given, List<BackupFile> files)
       throws IOException, InterruptedException {
     RingFolder folder = where.folder();
-    Optional<Octets> trusted = trusted(folder, given);
+    Optional<Octets> trusted = trusted(folder, given, files);
     files.forEach(file -> requireOfRing(file, where.ring(), trusted));
     boolean asked = askCoordinator(folder);
     KnownRing known = ofBackups(files);
     if (given.welcome.isPresent()) {
       known.addWelcome(given.welcome.get());
     }
-    for (Path party : Parties.all(folder)) {
-      try {
-        known.add(stored(party.resolve(PartyContent.RECORD)));
-      } catch (EvidenceException | IOException e) {
-        Console.say("the records in %s are left out: %s".formatted(party, e.getMessage()));
-      }
-    }
+    known.addStored(folder);
+    files.forEach(file -> file.verify(known.ring));
     if (!asked && given.welcome.isEmpty()) {
       Console.say(
           "no coordinator was reached, so the backups are judged by record %d; if the ring has later ones, give them with --welcome"
@@ -110,33 +106,86 @@ final class KnownRing {
       } catch (EvidenceException | CheckFailed e) {
         throw BackupFile.damaged(file.path(), String.valueOf(e.getMessage()));
       }
-      file.verify(known.ring);
     }
     return Objects.requireNonNull(known);
   }
 
-  private static Optional<Octets> trusted(RingFolder folder, Options given) throws IOException {
+  /** Returns the ring of a backup as this machine knows it, if it does. */
+  static Optional<Ring> local(Path home, BackupHeader header)
+      throws IOException, InterruptedException {
+    RingFolder folder = RingFolder.of(home, header.ring());
+    Optional<KnownRing> known =
+        firstRecord(folder)
+            .filter(first -> fingerprint(first).hex().equals(header.fingerprint()))
+            .map(KnownRing::new);
+    if (known.isPresent()) {
+      askCoordinator(folder);
+      known.get().addStored(folder);
+    }
+    return known.map(KnownRing::ring);
+  }
+
+  private void addStored(RingFolder folder) throws IOException {
+    for (Path party : Parties.all(folder)) {
+      try {
+        add(stored(party.resolve(PartyContent.RECORD)));
+      } catch (EvidenceException | IOException e) {
+        Console.say("the records in %s are left out: %s".formatted(party, e.getMessage()));
+      }
+    }
+  }
+
+  private static Optional<String> firstRecord(RingFolder folder) throws IOException {
     Path first =
         folder.exists()
             ? folder.record()
             : folder.clientConfig().resolveSibling(PartyContent.RECORD);
-    Optional<Octets> local =
-        Files.exists(first)
-            ? Optional.of(fingerprint(TextFile.line(first, Jws.MAX_CHARS)))
-            : Optional.empty();
-    if (given.fingerprint.isEmpty()) {
-      return local;
-    }
-    String digits = given.fingerprint.strip().toLowerCase(Locale.ROOT);
-    if (!digits.matches("[0-9a-f]{64}")) {
-      throw new CommandFailure(ExitCode.LOCAL, "--fingerprint must be 64 hexadecimal digits");
-    }
-    if (local.filter(known -> !known.hex().equals(digits)).isPresent()) {
+    return Files.exists(first)
+        ? Optional.of(TextFile.line(first, Jws.MAX_CHARS))
+        : Optional.empty();
+  }
+
+  private static Optional<Octets> trusted(RingFolder folder, Options given, List<BackupFile> files)
+      throws IOException {
+    Optional<Octets> local = firstRecord(folder).map(KnownRing::fingerprint);
+    Optional<Octets> pinned = pinned(given.fingerprints, files);
+    if (local.isPresent() && pinned.isPresent() && !local.equals(pinned)) {
       throw new CommandFailure(
           ExitCode.REFUSED,
           folder.path() + " holds a ring with another fingerprint: choose another --home");
     }
-    return Optional.of(Octets.ofHex(digits));
+    return pinned.or(() -> local);
+  }
+
+  /**
+   * Returns the ring's fingerprint that the user's fingerprints vouch for. A file's covers its
+   * ring's.
+   *
+   * @throws CommandFailure if one matches nothing, or only some files have theirs
+   */
+  static Optional<Octets> pinned(List<String> given, List<BackupFile> files) {
+    List<String> all = given.stream().map(text -> text.strip().toLowerCase(Locale.ROOT)).toList();
+    String ring = files.get(0).header().fingerprint();
+    for (String digits : all) {
+      if (!digits.matches("[0-9a-f]{64}")) {
+        throw new CommandFailure(ExitCode.LOCAL, "--fingerprint must be 64 hexadecimal digits");
+      }
+      if (!digits.equals(ring)
+          && files.stream().noneMatch(file -> file.fingerprint().equals(digits))) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "the fingerprint %s is of another ring or another file: use the files for which 'countersign backup' printed it"
+                .formatted(digits));
+      }
+    }
+    for (BackupFile file : files) {
+      if (!all.stream().allMatch(ring::equals) && !all.contains(file.fingerprint())) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            file.path() + " has none of these fingerprints: give one --fingerprint for each file");
+      }
+    }
+    return all.isEmpty() ? Optional.empty() : Optional.of(Octets.ofHex(ring));
   }
 
   private static void requireOfRing(BackupFile file, String name, Optional<Octets> trusted) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Give your piece of a backup's key to a replacement.",
       "Have the person who restores read the request's words to you. Enough pieces give their machine all that the backup holds. Only that machine can read the answer.",
-      "Exit codes: 0 written; 1 local error; 3 other words, or not a custodian; 6 damaged."
+      "Exit codes: 0 written; 1 local error; 3 other words, a revoked party, or not a custodian; 6 damaged."
     },
     mixinStandardHelpOptions = true)
 final class ReleaseCommand implements Callable<Integer> {
@@ -51,7 +51,17 @@ final class ReleaseCommand implements Callable<Integer> {
     if (headers.isEmpty()) {
       throw new CommandFailure(ExitCode.INTEGRITY, file + " names no backup: get the file again");
     }
-    headers.forEach(header -> Console.say("This opens " + header.describe() + "."));
+    for (BackupHeader header : headers) {
+      Console.say("This opens " + header.describe() + ".");
+      KnownRing.local(options.home(), header)
+          .ifPresentOrElse(
+              ring ->
+                  Copies.requireReleasable(ring, header)
+                      .ifPresent(why -> Console.say("Warning: " + why + ". Ask why it is needed.")),
+              () ->
+                  Console.say(
+                      "This machine has no records of that ring, so it cannot tell whether the copy is stale or its party revoked."));
+    }
     words.require(
         "the person who restores",
         request.words(),

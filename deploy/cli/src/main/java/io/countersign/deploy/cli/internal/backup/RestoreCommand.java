@@ -74,6 +74,8 @@ public final class RestoreCommand implements Callable<Integer> {
         ProcessLock.acquire(
             workspace.resolve("lock"), () -> Console.say("waiting for another restore"))) {
       Objects.requireNonNull(held);
+      Restorer.deleteStaged(options.folder());
+      Release release = new Release(workspace);
       Restorer restorer = new Restorer(options.home(), known);
       List<BackupFile> missing = new ArrayList<>();
       for (BackupFile file : files) {
@@ -90,13 +92,13 @@ public final class RestoreCommand implements Callable<Integer> {
         }
       }
       if (!missing.isEmpty()) {
-        Release release = new Release(workspace);
         Originals.requireGone(options.folder(), known.ring(), parties(missing));
         if (!custodians.isGiven() && answers.isEmpty()) {
           return ask(release.request(missing));
         }
         tickets.addAll(restore(missing, restorer, release));
       }
+      release.end();
     }
     return finish(tickets);
   }
@@ -136,17 +138,22 @@ public final class RestoreCommand implements Callable<Integer> {
       keys.add(some.key());
     }
     List<String> lines = new ArrayList<>();
-    files.forEach(file -> lines.add("This restores " + file.header().describe() + "."));
+    files.forEach(
+        file ->
+            lines.add(
+                "This restores "
+                    + file.header().describe()
+                    + ", whose fingerprint is "
+                    + file.fingerprint()
+                    + "."));
     lines.add("What the party did after that is lost from its log. No other copy of it may run.");
-    record.change().confirmation().require(lines, options.isNonInteractive());
-    List<Ticket> tickets = new ArrayList<>();
-    for (BackupFile file : files) {
-      tickets.add(restorer.restore(file, keys.get(tickets.size())));
-    }
-    if (!answers.isEmpty()) {
-      release.end();
-    }
-    return tickets;
+    return restorer.restore(
+        files,
+        keys,
+        outside -> {
+          lines.addAll(outside);
+          record.change().confirmation().require(lines, options.isNonInteractive());
+        });
   }
 
   private int finish(List<Ticket> tickets) throws IOException, InterruptedException {

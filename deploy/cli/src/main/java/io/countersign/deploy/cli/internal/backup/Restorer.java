@@ -26,8 +26,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -49,7 +51,7 @@ final class Restorer {
 
   /** Returns the directory for unfinished restores, which is on the file system of the rings. */
   static Path workspace(Path home, String ring) throws IOException {
-    return PrivateFiles.folder(home.resolve("rings").resolve("." + ring + ".restoring"));
+    return PrivateFiles.folder(RingFolder.of(home, ring).restoring());
   }
 
   private Ring.Party party(BackupFile file) {
@@ -82,25 +84,59 @@ final class Restorer {
     }
   }
 
-  /** Restores a party, and wipes the key. */
-  Ticket restore(BackupFile file, byte[] key) throws IOException {
-    Ring.Party party = party(file);
-    Path workspace = workspace(home, known.ring().name());
-    Path staged = workspace.resolve(party.name() + ".new");
-    Ticket ticket = Ticket.fresh(file.header());
-    PrivateFiles.deleteTree(staged);
-    try {
-      Archive.Visitor unpacker = Archive.into(PrivateFiles.folder(staged));
-      file.open(key, content -> Archive.read(content, unpacker));
-      known.writeTo(staged);
-      PrivateFiles.create(staged.resolve(Ticket.FILE), ticket.text() + "\n");
-      prepare(Parties.config(staged, party), party, ticket);
-      syncDirectories(staged);
-      install(staged, party, workspace);
-    } finally {
+  /** Deletes the decrypted files of restores, including those that were killed. */
+  static void deleteStaged(RingFolder folder) throws IOException {
+    for (Path staged : folder.stagedRestores()) {
       PrivateFiles.deleteTree(staged);
     }
-    return ticket;
+  }
+
+  /**
+   * Restores parties, and wipes their keys.
+   *
+   * @param confirm gets the settings that reach outside a directory, before any party is in place
+   */
+  List<Ticket> restore(List<BackupFile> files, List<byte[]> keys, Consumer<List<String>> confirm)
+      throws IOException {
+    Path workspace = workspace(home, known.ring().name());
+    List<Ticket> tickets = new ArrayList<>();
+    try {
+      List<String> outside = new ArrayList<>();
+      for (int i = 0; i < files.size(); i++) {
+        outside.addAll(unpack(files.get(i), keys.get(i)));
+      }
+      confirm.accept(outside);
+      for (BackupFile file : files) {
+        Ring.Party party = party(file);
+        Path staged = folder.stagedRestore(party.name());
+        Ticket ticket = Ticket.fresh(file.header());
+        PrivateFiles.create(staged.resolve(Ticket.FILE), ticket.text() + "\n");
+        prepare(Parties.config(staged, party), party, ticket);
+        syncDirectories(staged);
+        install(staged, party, workspace);
+        tickets.add(ticket);
+      }
+    } finally {
+      deleteStaged(folder);
+    }
+    return tickets;
+  }
+
+  private List<String> unpack(BackupFile file, byte[] key) throws IOException {
+    Ring.Party party = party(file);
+    Path staged = folder.stagedRestore(party.name());
+    Archive.Visitor unpacker = Archive.into(PrivateFiles.folder(staged));
+    file.open(key, content -> Archive.read(content, unpacker));
+    // Commands would signal the processes that its pid files name.
+    PrivateFiles.deleteTree(new RingFolder.NodeFolder(staged).run());
+    known.writeTo(staged);
+    Path conf = Parties.config(staged, party);
+    RestoredSettings settings = new RestoredSettings(staged);
+    if (party.role() == Role.REQUESTER) {
+      settings.require(NodeConfigReader.readClient(conf).sources(), party.name());
+      return List.of();
+    }
+    return settings.require(NodeConfigReader.read(conf), party.name());
   }
 
   /** Checks the directory as its party would, and records the restore in its log. */
@@ -110,8 +146,6 @@ final class Restorer {
       return;
     }
     NodeConfig node = NodeConfigReader.read(conf);
-    Path staged = conf.resolveSibling("").toAbsolutePath();
-    requireInside(node.log(), staged);
     try (NodeKeys keys = NodeKeys.open(node, clock);
         NodeLog log =
             NodeLog.open(
@@ -121,17 +155,8 @@ final class Restorer {
               new Restoration(ticket.id(), ticket.copy(), System.getProperty("user.name"))
                   .entry()));
       if (node.part() instanceof NodeConfig.DevicePart device && device.guard().isPresent()) {
-        requireInside(device.guard().get().folder(), staged);
         restartSilence(new MarkFile(device.guard().get().folder(), party.name(), keys.identity()));
       }
-    }
-  }
-
-  private static void requireInside(Path written, Path staged) {
-    if (!written.startsWith(staged)) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY,
-          "the backup's node.conf names " + written + ", which is outside its directory");
     }
   }
 

@@ -53,8 +53,13 @@ final class Sealer {
     private Path directory = Path.of("");
   }
 
-  /** A written backup. */
-  record Sealed(String party, String copy, String file, String fingerprint) {}
+  /**
+   * A written backup.
+   *
+   * @param fingerprint the ring's
+   */
+  record Sealed(
+      String party, String copy, String file, String fingerprint, String fileFingerprint) {}
 
   /** Creates the output directory, so that a mistake shows before anybody approves. */
   Sealer(RingFolder folder, Output given) throws IOException {
@@ -141,6 +146,7 @@ final class Sealer {
         records.add(keys.records().text(records.size()).orElseThrow());
       }
       Path file = output.resolve(party.name() + "-" + TIME.format(now) + "." + copy.kind());
+      BackupFile written;
       try (StagedFile staged = StagedFile.beside(file)) {
         try (OutputStream out = Files.newOutputStream(staged.path())) {
           BackupFile.write(
@@ -155,14 +161,26 @@ final class Sealer {
           return Optional.empty();
         }
         shares.require(party.name(), ring.keysOf(party.name()));
-        BackupFile.read(staged.path()).verify(ring);
+        shares.requireLocks(copy, ring.keysOf(party.name()));
+        written = BackupFile.read(staged.path());
+        written.verify(ring);
         staged.create();
       }
       Console.say(
-          "%s is in %s; %d of %s can open it"
-              .formatted(party.name(), file, copy.need(), Copies.names(copy.custodians())));
+          "%s is in %s, whose fingerprint is %s; %d of %s can open it"
+              .formatted(
+                  party.name(),
+                  file,
+                  written.fingerprint(),
+                  copy.need(),
+                  Copies.names(copy.custodians())));
       return Optional.of(
-          new Sealed(party.name(), copy.id(), file.toString(), header.fingerprint()));
+          new Sealed(
+              party.name(),
+              copy.id(),
+              file.toString(),
+              header.fingerprint(),
+              written.fingerprint()));
     }
   }
 
@@ -214,7 +232,7 @@ final class Sealer {
         .ifPresent(
             one ->
                 Console.say(
-                    "keep backups away from this machine, and the ring's fingerprint apart from them: "
+                    "keep backups away from this machine, and their fingerprints apart from them; the ring's is  "
                         + one.fingerprint()));
   }
 }

@@ -8,7 +8,10 @@ import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareLabel;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.engine.VaultKey;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -36,6 +39,11 @@ final class ShareCheck implements Archive.Visitor {
   private final Map<String, String> locks = new HashMap<>();
   private byte[] passphrase = new byte[0];
 
+  /** The part of a lock file that names its cards. */
+  record LockFile(Group group) {}
+
+  record Group(Keepers keepers) {}
+
   @Override
   public void entry(String name, InputStream content) throws IOException {
     observed(name, content);
@@ -62,6 +70,25 @@ final class ShareCheck implements Archive.Visitor {
     String lock = locks.getOrDefault(PartyContent.SHARES + "/" + key.name() + LOCK, "");
     return key.record().families().values().stream()
         .allMatch(id -> lock.contains("-" + id.substring(0, ID_DIGITS) + ".share"));
+  }
+
+  /** Refuses a lock other than the one that the record lists, by which the copy is judged later. */
+  void requireLocks(Custody.Copy copy, List<Ring.KeySet> keys) {
+    for (Ring.KeySet key : keys) {
+      String file = locks.get(PartyContent.SHARES + "/" + key.name() + LOCK);
+      if (file == null) {
+        continue;
+      }
+      LockFile lock =
+          Json.readIgnoringUnknown(
+              "share:lock", file.getBytes(StandardCharsets.UTF_8), LockFile.class);
+      if (!copy.locks().contains(Copies.lock(key.name(), lock.group().keepers()))) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "%s has another lock of key %s than copy %s names: run 'countersign unlock %s' if 'countersign status' asks for it, then 'countersign backup %s'"
+                .formatted(copy.party(), key.name(), copy.id(), key.name(), copy.party()));
+      }
+    }
   }
 
   private static Optional<ShareLabel> label(byte[] file) {

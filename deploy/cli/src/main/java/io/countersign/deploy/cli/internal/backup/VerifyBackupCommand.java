@@ -40,6 +40,7 @@ final class VerifyBackupCommand implements Callable<Integer> {
    */
   record Verified(
       String file,
+      String fileFingerprint,
       String created,
       long record,
       Copies.View copy,
@@ -65,6 +66,7 @@ final class VerifyBackupCommand implements Callable<Integer> {
       results.add(
           new Verified(
               file.path().toString(),
+              file.fingerprint(),
               file.header().time().toString(),
               ring.sequence(),
               Copies.view(ring, copy),
@@ -93,6 +95,7 @@ final class VerifyBackupCommand implements Callable<Integer> {
                     : "not opened, which takes %d of %s"
                         .formatted(
                             result.copy().need(), String.join(", ", result.copy().custodians()))));
+    Console.print("  fingerprint " + result.fileFingerprint());
     result.shares().forEach(line -> Console.print("  " + line));
   }
 }

@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.PassphraseSource;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.device.LockOutPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
@@ -19,6 +25,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +33,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,10 +68,14 @@ class BackupTest {
   }
 
   private BackupFile write(int need, byte[] content) throws IOException {
+    return write(DEVICE, need, content);
+  }
+
+  private BackupFile write(String party, int need, byte[] content) throws IOException {
     Custody.Copy copy = copy(need);
     BackupHeader header =
         new BackupHeader(
-            1, ring.name(), ring.genesis().hex(), DEVICE, copy.id(), 1, 0, need, List.of());
+            1, ring.name(), ring.genesis().hex(), party, copy.id(), 1, 0, need, List.of());
     Path path = Files.createTempFile(folder, "", ".backup");
     try (OutputStream out = Files.newOutputStream(path)) {
       BackupFile.write(
@@ -70,7 +83,7 @@ class BackupTest {
           header,
           copy.custodians(),
           List.of(MADE.text()),
-          MADE.identity(DEVICE),
+          MADE.identity(party),
           plain -> plain.write(content));
     }
     return BackupFile.read(path);
@@ -238,6 +251,152 @@ class BackupTest {
     assertThatThrownBy(() -> Copies.requireRestorable(ring, file, true))
         .hasMessageContaining("is stale");
     assertThat(Copies.statusLines(ring).get(1)).contains("stale", "countersign backup " + DEVICE);
+  }
+
+  @Test
+  void aCopyIsStaleOnceTooFewCardsOfItsLockAreInForce() {
+    TestPeople people = new TestPeople(MADE);
+    List<String> devices = List.of(DEVICE, "device-2", "device-3");
+    sign(people.handOver(ring, "ada", "bo", "cy"));
+    Custody.Storage locked = new Custody.Storage(TestRing.MAIN, Custody.Storage.REQUEST, 0);
+    sign(RingChange.of(ring).custody(custody -> custody.with(locked)));
+    Custody.Copy copy = copy(2);
+    sign(RingChange.of(ring).custody(custody -> custody.with(copy)));
+
+    sign(people.add(RingChange.of(ring).revoke("cy"), "dee", devices));
+    assertThat(Copies.views(ring).get(0).current()).isTrue();
+    sign(people.add(RingChange.of(ring).revoke("bo"), "eve", devices));
+    assertThat(Copies.statusLines(ring).get(1))
+        .contains("partly-stale", "key main needs 2 cards, and has only 1");
+    assertThat(copy(2).id()).isNotEqualTo(copy.id());
+  }
+
+  @Test
+  void onlyTheLockThatTheCopyNamesIsSealed() throws IOException {
+    Keepers keepers = new Keepers(2, List.of(new Keepers.Keeper("ada", Octets.of(bytes(9)))));
+    ShareCheck check = new ShareCheck();
+    check.entry(
+        "shares/main.lock",
+        new ByteArrayInputStream(
+            Json.write(Map.of("v", 1, "group", Map.of("key", "main", "keepers", keepers)))));
+
+    check.requireLocks(
+        new Custody.Copy(
+            "id", DEVICE, "backup", 2, List.of(), List.of(), List.of(Copies.lock("main", keepers))),
+        ring.keysOf(DEVICE));
+    assertThatThrownBy(() -> check.requireLocks(copy(2), ring.keysOf(DEVICE)))
+        .hasMessageContaining("another lock of key main");
+  }
+
+  @Test
+  void aFormerIdentityKeySignsNoBackup() throws IOException {
+    BackupFile file = write(TestRing.VISITOR, 2, bytes(1));
+    file.verify(ring);
+    RingRecord.PartyEntry was =
+        ring.record().parties().stream()
+            .filter(one -> one.name().equals(TestRing.VISITOR))
+            .findFirst()
+            .orElseThrow();
+    String identity = Octets.of(Box.freshKey().getPublic().getEncoded()).hex();
+    sign(
+        RingChange.of(ring)
+            .put(
+                new RingRecord.PartyEntry(
+                    was.name(),
+                    was.role(),
+                    was.address(),
+                    identity,
+                    was.agreement(),
+                    was.tls(),
+                    "",
+                    false)));
+
+    assertThatThrownBy(() -> file.verify(ring)).hasMessageContaining("former identity key");
+  }
+
+  @Test
+  void fingerprintsPinTheRingOrEveryFile() throws IOException {
+    BackupFile file = write(2, bytes(1));
+    BackupFile other = write(2, bytes(1));
+    List<String> one = List.of(file.fingerprint());
+
+    assertThat(KnownRing.pinned(one, List.of(file))).contains(ring.genesis());
+    assertThat(KnownRing.pinned(List.of(ring.genesis().hex()), List.of(file, other)))
+        .contains(ring.genesis());
+    assertThatThrownBy(() -> KnownRing.pinned(one, List.of(other)))
+        .hasMessageContaining("another file");
+    assertThatThrownBy(() -> KnownRing.pinned(one, List.of(file, other)))
+        .hasMessageContaining("for each file");
+  }
+
+  private List<String> settings(NodeConfig.Part part) {
+    Path in = folder.resolve("file");
+    return new RestoredSettings(folder)
+        .require(
+            new NodeConfig(
+                "local",
+                DEVICE,
+                folder.resolve("ring.jws"),
+                MADE.pin(),
+                new Endpoint("127.0.0.1", 1),
+                in,
+                in,
+                new NodeConfig.TlsFiles(in, in),
+                in,
+                part),
+            DEVICE);
+  }
+
+  private List<String> settings(Path shares, String token, Optional<NodeConfig.GuardPart> guard) {
+    return settings(
+        new NodeConfig.DevicePart(
+            shares,
+            new PassphraseSource(folder, "", token),
+            "auto",
+            false,
+            LockOutPolicy.DEFAULT,
+            guard));
+  }
+
+  @Test
+  void settingsThatReachOutsideAreRefusedOrShown() {
+    assertThat(settings(folder, "", Optional.empty())).isEmpty();
+    assertThatThrownBy(() -> settings(folder.resolveSibling("other"), "", Optional.empty()))
+        .hasMessageContaining("outside its directory");
+    assertThatThrownBy(() -> settings(folder, "pkcs11:token=a", Optional.empty()))
+        .hasMessageContaining("a token");
+    URI hook = URI.create("https://hooks.example/a");
+    assertThat(
+            settings(
+                folder,
+                "",
+                Optional.of(
+                    new NodeConfig.GuardPart(
+                        new Endpoint("127.0.0.1", 1), folder, List.of(), Optional.of(hook)))))
+        .singleElement()
+        .asString()
+        .endsWith("posts alarms to " + hook);
+  }
+
+  @Test
+  void aCustodianIsWarnedOfAStaleCopyAndReleasesNoRevokedParty() throws IOException {
+    BackupHeader header = listed().header();
+    assertThat(Copies.requireReleasable(ring, header)).isEmpty();
+    sign(RingChange.of(ring).renew(DEVICE, TestRing.freshCertificate(DEVICE), false));
+    assertThat(Copies.requireReleasable(ring, header).orElseThrow()).contains("is stale");
+    sign(RingChange.of(ring).revoke(DEVICE));
+    assertThatThrownBy(() -> Copies.requireReleasable(ring, header))
+        .hasMessageContaining("is revoked");
+  }
+
+  @Test
+  void theFilesOfAKilledRestoreAreDeletedButNotTheEvidence() throws IOException {
+    RingFolder local = RingFolder.of(folder, "local");
+    Files.createDirectories(local.stagedRestore("amber").resolve("keys"));
+    Path remains = Files.createDirectories(local.restoring().resolve("amber.remains-1"));
+
+    Restorer.deleteStaged(local);
+    assertThat(local.restoring().toFile().listFiles()).containsExactly(remains.toFile());
   }
 
   @Test

@@ -1,0 +1,86 @@
+package io.countersign.deploy.cli.internal.backup;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeKeys;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Checks the settings in a backup before anything uses them. A thief of the party's identity key
+ * can write them, so they must be confined to the directory, as {@link PartyContent} leaves them.
+ */
+final class RestoredSettings {
+  private final Path directory;
+
+  RestoredSettings(Path directory) {
+    this.directory = directory.toAbsolutePath().normalize();
+  }
+
+  /** Refuses settings of another party, or with keys or records from elsewhere. */
+  void require(NodeKeys.Sources sources, String party) {
+    if (!sources.party().equals(party)
+        || !sources.recordFile().equals(directory.resolve(PartyContent.RECORD))) {
+      throw forged("another party or record");
+    }
+    requireInside(sources.identity(), sources.tls().keystore(), sources.tls().passphraseFile());
+  }
+
+  /**
+   * Refuses settings that no sealed backup has.
+   *
+   * @return the other settings that reach outside the directory, for the operator to confirm
+   */
+  List<String> require(NodeConfig node, String party) {
+    require(NodeKeys.Sources.of(node), party);
+    requireInside(node.agreement(), node.log());
+    List<String> outside = new ArrayList<>();
+    if (node.part() instanceof NodeConfig.DevicePart device) {
+      requireInside(
+          device.shares(),
+          device.passphrase().plainFile().orElseThrow(() -> forged("a token or credential")));
+      device.guard().ifPresent(guard -> requireInside(guard.folder()));
+      device
+          .guard()
+          .flatMap(NodeConfig.GuardPart::webhook)
+          .ifPresent(url -> outside.add("posts alarms to " + url));
+    } else if (node.part() instanceof NodeConfig.CoordinatorPart coordinator) {
+      requireInside(coordinator.journal());
+      if (coordinator.database().isPresent()) {
+        requireInside(coordinator.database().get().passwordFile());
+        outside.add(
+            "uses a database URL, whose options can load code and write files: "
+                + coordinator.database().get().url());
+      }
+    } else if (node.part() instanceof NodeConfig.AgentsPart agents) {
+      agents.cards().stream()
+          .flatMap(card -> Stream.of(card.card(), card.pinFile()))
+          .filter(file -> !file.startsWith(directory))
+          .forEach(file -> outside.add("reads " + file));
+    }
+    return outside.stream()
+        .map(text -> Console.shown("By the backup's settings, " + party + " " + text))
+        .toList();
+  }
+
+  private void requireInside(Path... paths) {
+    for (Path path : paths) {
+      if (!path.startsWith(directory)) {
+        throw forged(path + ", which is outside its directory");
+      }
+    }
+  }
+
+  private static CommandFailure forged(String named) {
+    return new CommandFailure(
+        ExitCode.INTEGRITY,
+        Console.shown(
+            "the backup's settings name "
+                + named
+                + "; 'countersign backup' never writes that, so use another backup"));
+  }
+}
