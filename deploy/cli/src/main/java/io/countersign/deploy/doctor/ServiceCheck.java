@@ -1,8 +1,10 @@
 package io.countersign.deploy.doctor;
 
+import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
 import io.countersign.coordinator.internal.status.Margin;
+import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.ClientConfig;
@@ -69,6 +71,9 @@ final class ServiceCheck {
                   margin.text() + ": bring back what is down, or add a device or approver"));
         }
       }
+      if (PolicyDetails.exist(keys.ring())) {
+        parts.addAll(of(api.locks()));
+      }
       Instant soon = clock.instant().plus(SOON);
       for (TokenView token : api.tokens()) {
         Instant end = Instant.ofEpochSecond(token.until());
@@ -84,6 +89,18 @@ final class ServiceCheck {
     } catch (ApiException e) {
       return List.of(Diagnosis.of("coordinator", Verdict.AWAY, String.valueOf(e.getMessage())));
     }
+  }
+
+  static List<Diagnosis> of(LocksView locks) {
+    return locks.shares().stream()
+        .filter(share -> !share.problem().isEmpty())
+        .map(
+            share ->
+                Diagnosis.of(
+                    "lock of key " + share.key() + " at " + share.device(),
+                    Verdict.NOTE,
+                    share.problem().replaceAll("\\p{C}", "?")))
+        .toList();
   }
 
   static List<Diagnosis> of(StatusView status) {

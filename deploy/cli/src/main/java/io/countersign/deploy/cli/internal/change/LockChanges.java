@@ -7,7 +7,6 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
-import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import java.util.HashMap;
 import java.util.List;
@@ -33,11 +32,8 @@ final class LockChanges {
         .map(KeyRecord::name)
         .map(
             key ->
-                "key %s is locked for the earlier cards until it is next opened: once this record is active, run 'countersign unlock %s'%s, or the next loss of a card can lose the key"
-                    .formatted(
-                        key,
-                        key,
-                        key.equals(RingRecord.SWA) ? " if 'countersign status' asks for it" : ""))
+                "key %s is locked for the earlier cards until it is next opened: once this record is active, have the unlock request approved that this command files where needed (or run 'countersign unlock %s'), or the next loss of a card can lose the key"
+                    .formatted(key, key))
         .toList();
   }
 
@@ -87,7 +83,7 @@ final class LockChanges {
         .orElse(recorded);
   }
 
-  private static List<KeyRecord> changed(Configuration before, Configuration after) {
+  static List<KeyRecord> changed(Configuration before, Configuration after) {
     return after.keyRecords().stream()
         .filter(
             key ->

@@ -29,6 +29,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Applies a change to a ring: drafts the next configuration record, has the admin key sign it like
@@ -47,6 +49,7 @@ public final class RingUpdater implements AutoCloseable {
   private final Drafts drafts;
   private final Signatures signatures;
   private final Map<String, Object> reported = new LinkedHashMap<>();
+  private final Set<String> unlocks = new TreeSet<>();
   private Step whenSigned = () -> {};
   private Step whenActive = () -> {};
   private List<String> behind = List.of();
@@ -206,11 +209,21 @@ public final class RingUpdater implements AutoCloseable {
             Console.say(
                 "record %d of ring %s is active: %s"
                     .formatted(ring().sequence(), ring().name(), done));
+            renewLocks(before);
           }
           drafts.forgetFinished(ring());
           signatures.forgetObtained();
+          Configuration active = ring().configuration();
           whenActive.run();
+          renewLocks(active); // The commit of a resharing can change cards too.
         });
+  }
+
+  private void renewLocks(Configuration before) throws IOException, InterruptedException {
+    unlocks.addAll(LockRenewal.file(session, before));
+    if (!unlocks.isEmpty()) {
+      report("unlockRequests", unlocks);
+    }
   }
 
   /**

@@ -47,9 +47,26 @@ public final class UnlockRequests {
    */
   public static Optional<RequestView> file(Session session, String name)
       throws IOException, InterruptedException {
+    return file(session, name, session.api().locks());
+  }
+
+  /**
+   * Returns true if a running device has a stale lock of the key, which only its cards can open.
+   */
+  public static boolean isStale(LocksView locks, String key) {
+    return locks.shares().stream()
+        .anyMatch(
+            share ->
+                share.key().equals(key)
+                    && share.state().equals(LockState.LOCKED)
+                    && !share.problem().isEmpty());
+  }
+
+  /** Like {@link #file(Session, String)}, for a report of the locks that the caller has. */
+  public static Optional<RequestView> file(Session session, String name, LocksView locks)
+      throws IOException, InterruptedException {
     Ring ring = session.ring();
     Ring.KeySet key = session.key(name);
-    LocksView locks = session.api().locks();
     String order = order(ring, name, locks);
     String title =
         "unlock-" + name + (order.isEmpty() ? "" : "-for-order-" + order.substring(0, 8));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.coordinator.LocksView;
+import io.countersign.deploy.cli.internal.unlock.UnlockRequests;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -40,6 +41,27 @@ class LockChangesTest {
         .asString()
         .contains("countersign unlock main");
     assertThat(LockChanges.reminders(before, before)).isEmpty();
+  }
+
+  @Test
+  void aRequestIsNeededOnlyForLocksThatDoNotFollowByThemselves() throws InterruptedException {
+    int[] polls = {0};
+    LocksView locks =
+        LockRenewal.settled(
+            List.of("swa", "main"),
+            () ->
+                new LocksView(List.of(share("swa", ++polls[0] < 12), share("main", polls[0] > 2))));
+
+    assertThat(UnlockRequests.isStale(locks, "swa")).isFalse();
+    assertThat(UnlockRequests.isStale(locks, "main")).isTrue();
+    LocksView stuck = new LocksView(List.of(share("swa", true)));
+    assertThat(UnlockRequests.isStale(LockRenewal.settled(List.of("swa"), () -> stuck), "swa"))
+        .isTrue();
+  }
+
+  private static LocksView.Share share(String key, boolean stale) {
+    return new LocksView.Share(
+        key, "device-1", LockState.LOCKED, 2, List.of(), stale ? "earlier cards" : "");
   }
 
   private static LocksView locks(String... cards) {
