@@ -48,7 +48,7 @@ verified() {
 says 0 '' up --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 1 --wait 300
 pin=$(sed -n 's/.*sha256 = "\(.*\)".*/\1/p' "$nodes/amber/node.conf")
 says 0 '' connection --output ring.connection
-for person in ada bo tia tom; do
+for person in parent-1 parent-2 tenant-1 tenant-2; do
   echo "the PIN of $person" >"$person.pin"
   says 0 '' card new "$person" --card "$person.card" --pin-file "$person.pin" --output "$person.enrol"
 done
@@ -58,14 +58,14 @@ says 6 'other words' admin add-device fern.join --no-key --words "x$words"
 says 0 'countersign join fern.welcome' admin add-device fern.join --no-key --words "$words"
 says 6 'another ring' join fern.welcome --fingerprint "$(printf '%064d' 0)" --home "$work/fern"
 start fern
-says 0 '' admin add-agent tia.enrol tom.enrol --device fern,amber --no-key --accept-enrolments
-says 0 '' admin add-agent ada.enrol bo.enrol --device amber --key main --accept-enrolments
+says 0 '' admin add-agent tenant-1.enrol tenant-2.enrol --device fern,amber --no-key --accept-enrolments
+says 0 '' admin add-agent parent-1.enrol parent-2.enrol --device amber --key main --accept-enrolments
 until_true 120 is_up fern
 say "the tenant's device runs without a key, and its people are enrolled ($SECONDS s)"
 
 cat >keys.conf <<END
 version = 2, ring = local, lead = fern
-keys = [ { name = ferry, purpose = document, bits = 2048, threshold = 2, quorum = 2, devices = [ fern, amber ], agents = [ tia, tom ] } ]
+keys = [ { name = ferry, purpose = document, bits = 2048, threshold = 2, quorum = 2, devices = [ fern, amber ], agents = [ tenant-1, tenant-2 ] } ]
 END
 says 0 '' admin add-key keys.conf --output keys.plan
 table=$(free_address)
@@ -80,26 +80,26 @@ say "a ceremony of an old and a new device dealt the tenant's key ($SECONDS s)"
 
 words=$("$countersign" node new shop --role requester --home "$work/shop" 2>said)
 change=(admin add-requester shop.join --key ferry --words "$words")
-approves "$(ask "${change[@]}")" tia tom
+approves "$(ask "${change[@]}")" tenant-1 tenant-2
 says 0 'requester shop is added' "${change[@]}"
 says 0 '' node install shop.welcome --fingerprint "$pin" --home "$work/shop"
 echo "a ticket" >ticket
 id=$(ask sign ticket --key ferry --home "$work/shop")
-cannot "$id" ada
-approves "$id" tia tom
+cannot "$id" parent-1
+approves "$id" tenant-1 tenant-2
 says 0 '' sign ticket --key ferry --wait 120 --home "$work/shop"
 verified ticket ferry
 say "the tenant's requester and people signed ($SECONDS s)"
 
-id=$(ask admin reshare ferry --devices amber,basalt --approvers ada,bo)
+id=$(ask admin reshare ferry --devices amber,basalt --approvers parent-1,parent-2)
 grep -q 'approvers of key ferry must consent' said || fail "no consent was asked for: $(cat said)"
-cannot "$id" ada
+cannot "$id" parent-1
 says 0 '' cancel "$id"
 [ -z "$(find "$nodes/basalt" -name 'ferry-*')" ] || fail "basalt has a share of the tenant's key"
 say "the parent cannot reshare that key without the tenant's people"
 
 words=$(request garnet)
-"$countersign" admin add-device garnet.join --key main --approvers ada,bo --words "$words" --wait 240 >add.log 2>&1 </dev/null &
+"$countersign" admin add-device garnet.join --key main --approvers parent-1,parent-2 --words "$words" --wait 240 >add.log 2>&1 </dev/null &
 adding=$!
 until_true 120 test -s garnet.welcome
 start garnet
@@ -107,7 +107,7 @@ wait "$adding" || fail "garnet was not added"
 grep -q '^key main is in epoch .*: 2 of amber, basalt, garnet$' add.log || fail "main is not shared with garnet"
 says 0 '' node kill basalt
 echo "a release" >release
-approves "$(ask sign release --key main)" ada bo
+approves "$(ask sign release --key main)" parent-1 parent-2
 says 0 '' sign release --key main --wait 120
 verified release main
 say "a newcomer got a share of main, and signed in the place of a stopped device ($SECONDS s)"
