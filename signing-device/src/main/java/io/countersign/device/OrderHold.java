@@ -87,6 +87,13 @@ final class OrderHold {
     return named ? Optional.of(hold) : Optional.empty();
   }
 
+  /** Returns a hold on the admin key that covers no order, and ends once no device is leaving. */
+  static OrderHold ofDeparture() {
+    OrderHold hold = new OrderHold(RingRecord.SWA, order -> false);
+    hold.begun = true;
+    return hold;
+  }
+
   /** Starts the hour. */
   OrderHold start(Instant now) {
     until = now.plus(LONGEST);

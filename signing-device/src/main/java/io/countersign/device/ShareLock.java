@@ -6,6 +6,7 @@ import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.evidence.Custody.Storage;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.Grant;
@@ -47,8 +48,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Opening the stored capsule replaces it, with a new group key if the cards have changed.
  *
- * <p>Secrets: the lock key while it is armed or held, and those of the {@link AnswerBook}.
- * Thread-safe. Methods that open it write to disk, and throw UncheckedIOException if they cannot.
+ * <p>Secrets: the lock key while it is armed or held, and those of the {@link AnswerBook} and the
+ * {@link ReceivedShares}. Thread-safe. Methods that open it write to disk, and throw
+ * UncheckedIOException if they cannot.
  */
 final class ShareLock implements AutoCloseable {
   private final String key;
@@ -57,6 +59,7 @@ final class ShareLock implements AutoCloseable {
   private final AnswerBook book = new AnswerBook();
   private final Map<Octets, Admitted> admitted = new HashMap<>();
   private final List<OrderHold> holds = new ArrayList<>();
+  private final ReceivedShares received = new ReceivedShares();
 
   /** The requests that have opened it, with their expiry. */
   private final Map<Octets, Instant> opened = new HashMap<>();
@@ -108,7 +111,7 @@ final class ShareLock implements AutoCloseable {
   }
 
   synchronized String state() {
-    return isArmed() ? LockState.ARMED : holds.isEmpty() ? LockState.LOCKED : LockState.HELD;
+    return isArmed() ? LockState.ARMED : signsAutomatic() ? LockState.HELD : LockState.LOCKED;
   }
 
   synchronized boolean isRemoved() {
@@ -128,6 +131,14 @@ final class ShareLock implements AutoCloseable {
       folder.write(key, next);
     }
     file = next;
+  }
+
+  /** Notes the files of a new share that it has just stored. See {@link ReceivedShares}. */
+  synchronized void received(Map<String, byte[]> files) {
+    if (key.equals(RingRecord.SWA) && !closed) {
+      received.add(files, setup.now());
+      closeUnlessHeld();
+    }
   }
 
   /** Takes answers, and returns the state of their request. */
@@ -170,7 +181,10 @@ final class ShareLock implements AutoCloseable {
     }
     boolean automatic = AutomaticRecord.isDeclared(ring, request.request());
     if (automatic) {
-      requireHeld(hold -> true);
+      closeUnlessHeld();
+      if (!signsAutomatic()) {
+        throw locked("share:locked");
+      }
     } else if (isFor(Storage.ARMING)) {
       throw locked("unlock:arming");
     } else if (approved.request().purpose().equals(Grant.PURPOSE)) {
@@ -191,7 +205,9 @@ final class ShareLock implements AutoCloseable {
   synchronized Map<String, byte[]> filesFor(Octets request, KeyId keyId) {
     Admitted one = admitted.get(request);
     if (isArmed() || (one != null && one.automatic())) {
-      return heldFiles(hold -> true, keyId);
+      closeUnlessHeld();
+      Map<String, byte[]> files = received.of(keyId);
+      return files.isEmpty() ? heldFiles(hold -> true, keyId) : files;
     }
     if (one == null) {
       throw isFor(Storage.ARMING) ? locked("unlock:arming") : lacking(book.count(request));
@@ -243,7 +259,7 @@ final class ShareLock implements AutoCloseable {
     opened.values().removeIf(now::isAfter);
     admitted
         .values()
-        .removeIf(one -> one.automatic() ? holds.isEmpty() : !book.holds(one.approved().id()));
+        .removeIf(one -> one.automatic() ? !signsAutomatic() : !book.holds(one.approved().id()));
     try {
       if (!removed && (nextGroup != null || isFor(Storage.FILE))) {
         if (kept == null) {
@@ -337,7 +353,9 @@ final class ShareLock implements AutoCloseable {
   }
 
   private Map<String, byte[]> heldFiles(Predicate<OrderHold> allows, KeyId keyId) {
-    requireHeld(allows);
+    if (!isHeld(allows)) {
+      throw locked("share:locked");
+    }
     return keptFiles(keyId);
   }
 
@@ -357,6 +375,7 @@ final class ShareLock implements AutoCloseable {
 
   private void closeUnlessHeld() {
     holds.removeIf(hold -> hold.isOver(setup.ring().snapshot(), setup.now()));
+    received.expire(setup.ring().snapshot(), setup.now(), file.files().keySet());
     if (!armed && holds.isEmpty()) {
       keep(null);
     }
@@ -367,10 +386,8 @@ final class ShareLock implements AutoCloseable {
     return isArmed() || holds.stream().anyMatch(allows);
   }
 
-  private void requireHeld(Predicate<OrderHold> allows) {
-    if (!isHeld(allows)) {
-      throw locked("share:locked");
-    }
+  private boolean signsAutomatic() {
+    return !holds.isEmpty() || received.canSign(setup.ring());
   }
 
   private boolean isArmed() {
@@ -437,6 +454,7 @@ final class ShareLock implements AutoCloseable {
     closed = true;
     armed = false;
     holds.clear();
+    received.clear();
     admitted.clear();
     keep(null);
     book.close();

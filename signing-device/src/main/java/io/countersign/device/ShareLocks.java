@@ -268,6 +268,7 @@ final class ShareLocks {
     if (!required(key).file().files().keySet().containsAll(files.keySet())) {
       throw new IOException(problems.getOrDefault(key, "the device is disarmed"));
     }
+    required(key).received(files);
     return true;
   }
 

@@ -18,6 +18,7 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.thresholdrsa.DealtShare;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SecretList;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.Unlocking;
 import io.countersign.protocol.wire.LockState;
@@ -118,6 +119,17 @@ final class LockedDevice {
         }
       }
     }
+  }
+
+  /** Stores a new share as a resharing does. */
+  void store(String key, PublicRecord sharing, SecretList rows) throws IOException {
+    Map<String, byte[]> sealed = new HashMap<>();
+    for (int row = 0; row < rows.secrets().size(); row++) {
+      sealed.put(
+          new ShareFiles(folder).path(key, sharing, row).getFileName().toString(),
+          VAULT_KEY.seal(ShareVault.label(sharing, Bench.party(1).serial(), row), rows.get(row)));
+    }
+    locks.store(key, sealed);
   }
 
   void restart() {

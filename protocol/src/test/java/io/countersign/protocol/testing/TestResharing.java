@@ -33,6 +33,7 @@ public final class TestResharing {
   private final TestRing made;
   private final Map<String, IdentitySigner> newcomers = new HashMap<>();
   private final Map<KeyId, Map<Integer, KeyShare>> shares = new HashMap<>();
+  private final Map<KeyId, Map<Integer, SecretList>> rows = new HashMap<>();
 
   public TestResharing(TestRing made) {
     this.made = made;
@@ -67,6 +68,11 @@ public final class TestResharing {
             index, unused -> made.dealing(key).share(sharing.family(), index).load(Engines.best()));
   }
 
+  /** Returns the rows that a device received in a {@link #run}. The caller must not close them. */
+  public SecretList rows(PublicRecord sharing, int index) {
+    return Objects.requireNonNull(rows.getOrDefault(sharing.keyId(), Map.of()).get(index));
+  }
+
   /** Runs an order from its first sources. All new devices but the absent ones acknowledge. */
   public AutomaticRecord.Commit run(ReshareOrder order, String... absent) {
     PublicRecord old = order.source();
@@ -88,6 +94,7 @@ public final class TestResharing {
       List<SecretList> parts = dealt.stream().map(one -> one.of(device.index())).toList();
       SecretList sum = resharing.share(next, device.index(), parts);
       parts.forEach(SecretList::close);
+      rows.computeIfAbsent(next.keyId(), unused -> new HashMap<>()).put(device.index(), sum);
       held.put(device.index(), KeyShare.of(next, device.index(), sum.secrets()));
       byte[] signed = order.acknowledgement(metadata, device.name()).toByteArray();
       acknowledgements.put(device.name(), Octets.of(identity(device.name()).sign(signed)));

@@ -7,7 +7,9 @@ import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.unlock.UnlockRequests;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -118,7 +120,7 @@ final class Follower {
     }
   }
 
-  /** Files an unlock request for each key whose locked shares have held up an order for a while. */
+  /** Files an unlock request for each key that has held up an order or a departure for a while. */
   private void askToUnlock(CustodyView view, boolean late)
       throws IOException, InterruptedException {
     Set<String> keys = new TreeSet<>();
@@ -131,6 +133,13 @@ final class Follower {
             order ->
                 keys.add(
                     order.phase().equals(CustodyView.COMMITTING) ? RingRecord.SWA : order.key()));
+    Ring ring = updater.ring();
+    if (goal.orders(view).findAny().isEmpty()
+        && !Collections.disjoint(AutomaticRecord.removable(ring), goal.leaving())
+        && ring.policy().custody().isLocked(RingRecord.SWA)
+        && UnlockRequests.isNeeded(ring, updater.session().api().locks(), RingRecord.SWA)) {
+      keys.add(RingRecord.SWA);
+    }
     lockedPolls.keySet().retainAll(keys);
     for (String key : keys) {
       if (lockedPolls.merge(key, 1, Integer::sum) == POLLS_UNTIL_UNLOCK || late) {
