@@ -31,8 +31,8 @@ final class Follower {
   /** How long to wait for receipts after the commit. A device that is down sends its own later. */
   private static final Duration RECEIPTS = Duration.ofSeconds(10);
 
-  /** Devices may report a share as locked for a moment after the order has opened it. */
-  private static final int POLLS_UNTIL_UNLOCK = 8;
+  /** An opened share is reported as locked until the next probe, so wait for two probes. */
+  private static final int POLLS_UNTIL_UNLOCK = 20;
 
   private final Map<String, Integer> lockedPolls = new HashMap<>();
   private final RingUpdater updater;
