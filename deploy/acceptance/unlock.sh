@@ -96,7 +96,7 @@ expect 0 "$countersign" down >/dev/null 2>&1
 # A ring of machines. The cards that its ceremony made cannot unlock, so each device gets two enrolled ones.
 export COUNTERSIGN_RING=robots
 says 0 '' "$countersign" up --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 0 --wait 300
-says 3 'enrolled' "$countersign" admin key-settings main --unlock request
+says 3 'agreement key' "$countersign" admin key-settings main --unlock request
 echo 'version = 1, rules = [{ keys = [main] }]' >rules
 for device in amber basalt; do
   for bot in $device-{1,2}; do
