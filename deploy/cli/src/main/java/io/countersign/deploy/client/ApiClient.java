@@ -8,6 +8,7 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.RecordFiles;
@@ -260,6 +261,11 @@ public final class ApiClient {
    */
   public LocksView locks() throws InterruptedException {
     return read(get("/v1/locks", Duration.ZERO), LocksView.class);
+  }
+
+  /** Lists all delegations and roles of a ring of version 3. The type is internal. */
+  public List<DelegationView> delegations() throws InterruptedException {
+    return read(get("/v1/delegations", Duration.ZERO), DelegationView.Listing.class).delegations();
   }
 
   /** Passes on a rehearsal's question, and returns its answer so far. The types are internal. */

@@ -6,10 +6,12 @@ import io.countersign.client.ca.internal.CrlAnswer;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.client.internal.CardCalls;
 import io.countersign.deploy.client.internal.CardConnection;
 import io.countersign.deploy.client.internal.ChainedView;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.rehearsal.Answer;
 import io.countersign.protocol.internal.rehearsal.Question;
@@ -30,6 +32,9 @@ public final class Inbox {
   private final Transport transport;
   private final CardCalls calls;
 
+  /** The person or role for whom the card acts; empty for its own inbox. */
+  private final String principal;
+
   @FunctionalInterface
   private interface Transport {
     byte[] ask(Coordinators.Call<byte[]> call) throws InterruptedException;
@@ -49,8 +54,54 @@ public final class Inbox {
   }
 
   private Inbox(Transport transport, CardCalls calls) {
+    this(transport, calls, "");
+  }
+
+  private Inbox(Transport transport, CardCalls calls, String principal) {
     this.transport = transport;
     this.calls = calls;
+    this.principal = principal;
+  }
+
+  /**
+   * Returns the inbox of a person who has delegated to this card's holder, or of a role that they
+   * hold. This card still signs the calls. Only the delegated keys' requests are visible, and every
+   * call fails with {@code delegation:none} and the reason unless a delegation is in force.
+   */
+  public Inbox actingFor(String principal) {
+    return new Inbox(transport, calls, Name.require("principal", principal));
+  }
+
+  /**
+   * Lists the delegations from and to this card's holder, and their roles. The type is internal.
+   */
+  public List<DelegationView> delegations() throws InterruptedException {
+    return delegations("", "");
+  }
+
+  /**
+   * Registers a certificate that this card signed. Idempotent.
+   *
+   * @throws ApiException if it is rejected
+   */
+  public DelegationView delegate(String certificate) throws InterruptedException {
+    return delegations("", certificate).get(0);
+  }
+
+  /**
+   * Submits a revocation that this card signed, which the coordinator stores and forwards to the
+   * devices. Idempotent.
+   *
+   * @throws ApiException if it is rejected
+   */
+  public DelegationView revokeDelegation(String revocation) throws InterruptedException {
+    return delegations("/revocation", revocation).get(0);
+  }
+
+  private List<DelegationView> delegations(String path, String evidence)
+      throws InterruptedException {
+    byte[] body = call(PATH + "/delegations" + path, evidence, Duration.ZERO);
+    return read(body, DelegationView.Listing.class).delegations();
   }
 
   /** Brings the records of a card's own connection up to date, and opens its inbox. */
@@ -150,7 +201,11 @@ public final class Inbox {
    * @param evidence the signed object to submit; empty for a read-only call
    */
   private byte[] call(String target, String evidence, Duration wait) throws InterruptedException {
-    return transport.ask(line -> calls.send(line, target, evidence, wait));
+    String whole =
+        principal.isEmpty()
+            ? target
+            : target + (target.contains("?") ? "&" : "?") + "for=" + principal;
+    return transport.ask(line -> calls.send(line, whole, evidence, wait));
   }
 
   private static <T> T read(byte[] body, Class<T> type) {
