@@ -1,12 +1,15 @@
 package io.countersign.deploy.tls;
 
+import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.KeyProof;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -24,16 +27,32 @@ public final class CardTls {
 
   /** Accepts only a server whose SubjectPublicKeyInfo has this SHA-256. */
   public static SSLContext pinnedTo(Octets key) {
+    return accepting(shown -> hasKey(shown, key), "the connection file names another key");
+  }
+
+  /**
+   * Accepts a node's TLS key as {@link #pinnedTo(Octets)} does, and also a renewed one for which
+   * its identity key vouches.
+   */
+  public static SSLContext pinnedTo(Octets key, String node, IdentityPublicKey identity) {
+    return accepting(
+        shown -> hasKey(shown, key) || KeyProof.isIn(shown, node, identity),
+        "the server does not have the key of " + node);
+  }
+
+  private static boolean hasKey(X509Certificate shown, Octets key) {
+    return Octets.of(shown.getPublicKey().getEncoded()).sha256().equals(key);
+  }
+
+  private static SSLContext accepting(Predicate<X509Certificate> pinned, String otherwise) {
     return context(
         new EngineTrust() {
           @Override
           public void checkServerTrusted(
               X509Certificate @Nullable [] chain, @Nullable String type, @Nullable SSLEngine engine)
               throws CertificateException {
-            if (chain == null
-                || chain.length != 1
-                || !Octets.of(chain[0].getPublicKey().getEncoded()).sha256().equals(key)) {
-              throw new CertificateException("tls:pin: the connection file names another key");
+            if (chain == null || chain.length != 1 || !pinned.test(chain[0])) {
+              throw new CertificateException("tls:pin: " + otherwise);
             }
           }
 

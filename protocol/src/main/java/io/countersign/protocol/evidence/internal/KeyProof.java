@@ -37,7 +37,9 @@ public final class KeyProof {
     return isIn(certificate, party.name(), party.identity());
   }
 
-  static boolean isIn(X509Certificate certificate, String party, IdentityPublicKey identity) {
+  /** Tells whether a certificate carries a proof by this identity key. */
+  public static boolean isIn(
+      X509Certificate certificate, String party, IdentityPublicKey identity) {
     byte[] statement = statement(party, certificate.getPublicKey().getEncoded());
     return alternativeNames(certificate).stream()
         .map(name -> String.valueOf(name.get(1)))
