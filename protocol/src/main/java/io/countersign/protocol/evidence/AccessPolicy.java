@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
  * @param manufacturers if any lists card models, every new card must be of an approved model
  * @param classes the classes of approvers that a device's own quorum may manage
  * @param custody where shares are kept, and where they are to go
+ * @param delegations the keys that nodes hold for people, and the roles
  */
 public record AccessPolicy(
     List<Person> people,
@@ -25,7 +26,8 @@ public record AccessPolicy(
     List<Manufacturer> manufacturers,
     List<LocalClass> classes,
     List<Limits> limits,
-    Custody custody) {
+    Custody custody,
+    Delegations delegations) {
 
   /** The first version of configuration records that carries a policy and changes membership. */
   public static final int RECORD_VERSION = 3;
@@ -44,7 +46,7 @@ public record AccessPolicy(
     limits = List.copyOf(limits);
   }
 
-  /** Creates a policy with the default custody. */
+  /** Creates a policy with the default custody and no delegations. */
   public AccessPolicy(
       List<Person> people,
       List<Machine> machines,
@@ -53,7 +55,16 @@ public record AccessPolicy(
       List<Manufacturer> manufacturers,
       List<LocalClass> classes,
       List<Limits> limits) {
-    this(people, machines, requesters, keys, manufacturers, classes, limits, Custody.NONE);
+    this(
+        people,
+        machines,
+        requesters,
+        keys,
+        manufacturers,
+        classes,
+        limits,
+        Custody.NONE,
+        Delegations.NONE);
   }
 
   /** Creates a policy in which no key has limits. */
@@ -241,7 +252,8 @@ public record AccessPolicy(
         manufacturers,
         classes,
         limits,
-        custody);
+        custody,
+        delegations);
   }
 
   /** See {@link #with(Person)}. */
@@ -254,7 +266,8 @@ public record AccessPolicy(
         manufacturers,
         classes,
         limits,
-        custody);
+        custody,
+        delegations);
   }
 
   /** See {@link #with(Person)}. */
@@ -267,7 +280,8 @@ public record AccessPolicy(
         manufacturers,
         classes,
         limits,
-        custody);
+        custody,
+        delegations);
   }
 
   /** See {@link #with(Person)}. */
@@ -280,7 +294,8 @@ public record AccessPolicy(
         manufacturers,
         classes,
         limits,
-        custody);
+        custody,
+        delegations);
   }
 
   /** See {@link #with(Person)}. Empty limits remove the key's entry. */
@@ -288,29 +303,44 @@ public record AccessPolicy(
     List<Limits> entries = put(limits, entry, Limits::name);
     entries.removeIf(Limits::isEmpty);
     return new AccessPolicy(
-        people, machines, requesters, keys, manufacturers, classes, entries, custody);
+        people, machines, requesters, keys, manufacturers, classes, entries, custody, delegations);
   }
 
   /** Returns a copy with other manufacturers. */
   public AccessPolicy withManufacturers(List<Manufacturer> entries) {
-    return new AccessPolicy(people, machines, requesters, keys, entries, classes, limits, custody);
+    return new AccessPolicy(
+        people, machines, requesters, keys, entries, classes, limits, custody, delegations);
   }
 
   /** Returns a copy with other classes. */
   public AccessPolicy withClasses(List<LocalClass> entries) {
     return new AccessPolicy(
-        people, machines, requesters, keys, manufacturers, entries, limits, custody);
+        people, machines, requesters, keys, manufacturers, entries, limits, custody, delegations);
   }
 
   /** Returns a copy with another custody. */
   public AccessPolicy with(Custody other) {
     return new AccessPolicy(
-        people, machines, requesters, keys, manufacturers, classes, limits, other);
+        people, machines, requesters, keys, manufacturers, classes, limits, other, delegations);
   }
 
   /** Returns a copy with a changed custody. */
   public AccessPolicy custody(UnaryOperator<Custody> change) {
     return with(change.apply(custody));
+  }
+
+  /** Returns a copy with changed delegations. */
+  public AccessPolicy delegations(UnaryOperator<Delegations> change) {
+    return new AccessPolicy(
+        people,
+        machines,
+        requesters,
+        keys,
+        manufacturers,
+        classes,
+        limits,
+        custody,
+        change.apply(delegations));
   }
 
   static <T> List<T> put(List<T> list, T entry, Function<T, String> name) {

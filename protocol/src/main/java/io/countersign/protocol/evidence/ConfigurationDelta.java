@@ -22,7 +22,31 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
       Edits<AccessPolicy.Manufacturer> manufacturers,
       Edits<AccessPolicy.LocalClass> classes,
       Edits<AccessPolicy.Limits> limits,
-      CustodyDelta custody) {}
+      CustodyDelta custody,
+      DelegationsDelta delegations) {}
+
+  /** The changes of each list of {@link Delegations}. */
+  record DelegationsDelta(
+      Edits<Delegations.Held> held,
+      Edits<Delegations.Role> roles,
+      Edits<Delegations.Service> services,
+      Edits<String> revoked) {
+    static DelegationsDelta between(Delegations was, Delegations is) {
+      return new DelegationsDelta(
+          Edits.between(was.held(), is.held()),
+          Edits.between(was.roles(), is.roles()),
+          Edits.between(was.services(), is.services()),
+          Edits.between(was.revoked(), is.revoked()));
+    }
+
+    Delegations applyTo(Delegations was) {
+      return new Delegations(
+          held.applyTo(was.held()),
+          roles.applyTo(was.roles()),
+          services.applyTo(was.services()),
+          revoked.applyTo(was.revoked()));
+    }
+  }
 
   /** The changes of each list of a {@link Custody}. */
   record CustodyDelta(
@@ -66,7 +90,8 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
             Edits.between(was.manufacturers(), is.manufacturers()),
             Edits.between(was.classes(), is.classes()),
             Edits.between(was.limits(), is.limits()),
-            CustodyDelta.between(was.custody(), is.custody())),
+            CustodyDelta.between(was.custody(), is.custody()),
+            DelegationsDelta.between(was.delegations(), is.delegations())),
         Map.of());
   }
 
@@ -94,6 +119,7 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
             policy.manufacturers().applyTo(was.manufacturers()),
             policy.classes().applyTo(was.classes()),
             policy.limits().applyTo(was.limits()),
-            policy.custody().applyTo(was.custody())));
+            policy.custody().applyTo(was.custody()),
+            policy.delegations().applyTo(was.delegations())));
   }
 }

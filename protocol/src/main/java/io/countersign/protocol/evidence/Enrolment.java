@@ -1,6 +1,6 @@
 package io.countersign.protocol.evidence;
 
-import io.countersign.protocol.evidence.internal.Versions;
+import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.interfaces.RSAPublicKey;
@@ -11,19 +11,32 @@ import java.util.List;
  * and binds the name and the agreement key to that key. It does not prove who holds the card:
  * people establish that by comparing the words of its {@link #fingerprint}.
  *
- * @param v version, 1
+ * @param v version: 1, or 2 for a held key
  * @param name the approver's name
  * @param userKey SubjectPublicKeyInfo of the card's RSA signature key, DER in hex
  * @param agreementKey SubjectPublicKeyInfo of the card's P-256 agreement key, DER in hex
  * @param chain the manufacturer's certificates, DER in hex, from that of the user key upwards; may
  *     be empty
  * @param created epoch seconds
+ * @param heldAt the agents' node that holds the keys; empty if they are on the card itself
+ * @param service {@code HOST:PORT} of that node's held-key service, or empty
  */
+@ReadsUpTo(Enrolment.HELD_VERSION)
 public record Enrolment(
-    int v, String name, String userKey, String agreementKey, List<String> chain, long created) {
+    int v,
+    String name,
+    String userKey,
+    String agreementKey,
+    List<String> chain,
+    long created,
+    String heldAt,
+    String service) {
 
   public static final String TYPE = "countersign-enrolment+jws";
   public static final int VERSION = 1;
+
+  /** The version that has {@link #heldAt} and {@link #service}. */
+  static final int HELD_VERSION = 2;
 
   /** The label of the BEGIN and END lines around an enrolment in a text file. */
   public static final String LABEL = "COUNTERSIGN ENROLMENT";
@@ -31,20 +44,48 @@ public record Enrolment(
   /** Maximum length of a signed enrolment, in characters. */
   public static final int MAX_CHARS = 32 * 1024;
 
+  /** The payload of version 1. */
+  private record OwnCard(
+      int v, String name, String userKey, String agreementKey, List<String> chain, long created) {
+    Enrolment enrolment() {
+      return new Enrolment(v, name, userKey, agreementKey, chain, created);
+    }
+  }
+
   public Enrolment {
     chain = List.copyOf(chain);
-    if (v != VERSION) {
-      throw new EvidenceException("enrolment", Versions.unreadable(v, VERSION));
+    if (v != (heldAt.isEmpty() ? VERSION : HELD_VERSION)) {
+      throw new EvidenceException(
+          "enrolment", "version 1 is for a card, and 2 for a held key; got " + v);
     }
     Name.require("agent", name);
     if (created <= 0 || created > SigningRequest.LAST_SECOND) {
       throw new EvidenceException("enrolment", "created must be a time");
     }
+    if (heldAt.isEmpty() ? !service.isEmpty() : !ProposalRules.isAddress(service)) {
+      throw new EvidenceException("enrolment", "a held key needs both a node and its HOST:PORT");
+    }
+    if (!heldAt.isEmpty()) {
+      Name.require("node", heldAt);
+    }
+  }
+
+  /** Creates the enrolment of a card that has its own keys. */
+  public Enrolment(
+      int v, String name, String userKey, String agreementKey, List<String> chain, long created) {
+    this(v, name, userKey, agreementKey, chain, created, "", "");
+  }
+
+  /** Returns a copy for keys that are held at an agents' node. */
+  public Enrolment held(String node, String address) {
+    return new Enrolment(HELD_VERSION, name, userKey, agreementKey, chain, created, node, address);
   }
 
   /** Signs with the card's user key and returns the compact JWS. */
   public String sign(Jws.Signer card) {
-    return Jws.sign("RS256", TYPE, Ring.serial(publicKey()), Json.write(this), card).text();
+    Object payload =
+        v == HELD_VERSION ? this : new OwnCard(v, name, userKey, agreementKey, chain, created);
+    return Jws.sign("RS256", TYPE, Ring.serial(publicKey()), Json.write(payload), card).text();
   }
 
   /**
@@ -55,7 +96,7 @@ public record Enrolment(
    */
   public static Enrolment verified(String text) {
     Jws jws = Jws.parse(text, TYPE, MAX_CHARS);
-    Enrolment enrolment = Json.read("enrolment", jws.payload().toByteArray(), Enrolment.class);
+    Enrolment enrolment = read(jws.payload().toByteArray());
     RSAPublicKey key = enrolment.publicKey();
     jws.verify(
         "RS256",
@@ -64,6 +105,13 @@ public record Enrolment(
         "enrolment:signature");
     Octets unused = RecordKeys.agreement(enrolment.name(), enrolment.agreementKey());
     return enrolment;
+  }
+
+  /** Parses the payload of an enrolment of either version, without verifying it. */
+  public static Enrolment read(byte[] payload) {
+    return Json.version("enrolment", payload, HELD_VERSION) == HELD_VERSION
+        ? Json.read("enrolment", payload, Enrolment.class)
+        : Json.read("enrolment", payload, OwnCard.class).enrolment();
   }
 
   /** Returns the card's signature key. */

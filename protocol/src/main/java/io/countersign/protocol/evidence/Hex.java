@@ -10,7 +10,7 @@ public final class Hex {
   }
 
   /** Returns true if the text encodes from {@code least} to {@code most} bytes, inclusive. */
-  static boolean spells(String text, int least, int most) {
+  public static boolean spells(String text, int least, int most) {
     if (text.length() % 2 != 0 || text.length() < 2 * least || text.length() > 2 * most) {
       return false;
     }

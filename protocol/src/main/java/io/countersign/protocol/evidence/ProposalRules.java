@@ -78,7 +78,7 @@ final class ProposalRules {
     }
   }
 
-  private static boolean isAddress(String address) {
+  static boolean isAddress(String address) {
     Matcher parts = ADDRESS.matcher(address);
     return address.length() <= MAX_ADDRESS
         && parts.matches()

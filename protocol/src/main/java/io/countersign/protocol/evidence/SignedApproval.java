@@ -3,8 +3,13 @@ package io.countersign.protocol.evidence;
 import io.countersign.protocol.evidence.internal.ApprovalV2;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An approval with its JWS. An instance from {@link #verified} was signed for exactly that request
@@ -12,6 +17,7 @@ import java.util.Optional;
  * expired card is accepted only for a {@link Renewal}.
  */
 public record SignedApproval(Jws jws, Approval approval) {
+  /** Maximum length of an approval that its approver gave in person. */
   public static final int MAX_CHARS = 4 * 1024;
 
   /** A cache of recently parsed approvals, not verified. */
@@ -32,9 +38,9 @@ public record SignedApproval(Jws jws, Approval approval) {
     return again(text).approval().agent();
   }
 
-  /** Returns the expiry of a previously verified approval, in epoch seconds. */
+  /** Returns the {@link #until} of a previously verified approval. */
   public static long expiryOf(String text) {
-    return again(text).approval().expires();
+    return again(text).until();
   }
 
   /**
@@ -47,11 +53,13 @@ public record SignedApproval(Jws jws, Approval approval) {
   }
 
   private static SignedApproval read(String text) {
-    Jws jws = Jws.parse(text, Approval.TYPE, MAX_CHARS);
+    Jws jws = Jws.parse(text, Approval.TYPE, Via.MAX_CARRIER_CHARS);
     byte[] payload = jws.payload().toByteArray();
+    Optional<ApprovalV2> extension = ApprovalV2.of(payload);
+    extension.map(ApprovalV2::via).orElse(Via.NONE).requireLength(jws, MAX_CHARS);
     return new SignedApproval(
         jws,
-        ApprovalV2.of(payload)
+        extension
             .map(ApprovalV2::approval)
             .orElseGet(() -> Json.read("approval", payload, Approval.class)));
   }
@@ -63,7 +71,22 @@ public record SignedApproval(Jws jws, Approval approval) {
    */
   public static SignedApproval sign(
       Approval approval, AgentKind kind, String after, String agentSerial, Jws.Signer card) {
-    byte[] payload = Json.write(ApprovalV2.of(approval, kind, after));
+    return sign(approval, kind, after, Via.NONE, agentSerial, card);
+  }
+
+  /**
+   * Signs an approval that others gave in the approver's name.
+   *
+   * @param agentSerial serial of the signing card: for a plain delegation, the delegate's
+   */
+  public static SignedApproval sign(
+      Approval approval,
+      AgentKind kind,
+      String after,
+      Via via,
+      String agentSerial,
+      Jws.Signer card) {
+    byte[] payload = Json.write(ApprovalV2.of(approval, kind, after, via));
     return new SignedApproval(
         Jws.sign("RS256", Approval.TYPE, agentSerial, payload, card), approval);
   }
@@ -78,6 +101,28 @@ public record SignedApproval(Jws jws, Approval approval) {
     return extension().map(ApprovalV2::after).orElse("");
   }
 
+  /** Returns the proof that others gave this approval, or {@link Via#NONE}. */
+  public Via via() {
+    return extension().map(ApprovalV2::via).orElse(Via.NONE);
+  }
+
+  /** Returns the delegates or the role's holder who gave this approval, if the approver did not. */
+  public Optional<Acting> acting() {
+    return via().acting(approval.agent());
+  }
+
+  /** Returns the approver and all who acted for them. No name counts twice at a device. */
+  public Set<String> names() {
+    Set<String> names = new HashSet<>(Set.of(approval.agent()));
+    acting().ifPresent(acting -> names.addAll(acting.names()));
+    return names;
+  }
+
+  /** Returns when the approval or its delegation ends, in epoch seconds. */
+  public long until() {
+    return Math.min(approval.expires(), acting().map(Acting::until).orElse(Long.MAX_VALUE));
+  }
+
   private Optional<ApprovalV2> extension() {
     return ApprovalV2.of(jws.payload().toByteArray());
   }
@@ -89,7 +134,7 @@ public record SignedApproval(Jws jws, Approval approval) {
    *     approval:device} or {@code approval:request} if it is for another; {@code approval:agent}
    *     if the signer is not registered at the device; {@code approval:signature}; those of {@link
    *     Quorum#requireEntitled}; {@code approval:version}, {@code approval:kind}, {@code
-   *     approval:revoked}, {@code approval:expired}
+   *     approval:revoked}, {@code approval:expired}; {@code delegation} and its subcodes
    */
   public static SignedApproval verified(
       String text, SignedRequest request, Ring ring, Ring.Party device, Instant now) {
@@ -127,8 +172,10 @@ public record SignedApproval(Jws jws, Approval approval) {
                             + "' is not a registered agent of "
                             + device.name()));
     // Verify before the remaining checks: until here, anyone could have written it.
-    jws.verify("RS256", agent.serial(), agent::verify, "approval:signature");
-    Quorum.of(ring, asked, device.name()).requireEntitled(agent);
+    Via via = read.via();
+    via.verifyCarrier(jws, agent, ring, "approval:signature");
+    Quorum quorum = Quorum.of(ring, asked, device.name());
+    quorum.requireEntitled(agent);
     if (read.extension().isPresent() && ring.formatVersion() < AccessPolicy.RECORD_VERSION) {
       throw new EvidenceException(
           "approval:version",
@@ -159,6 +206,8 @@ public record SignedApproval(Jws jws, Approval approval) {
               + " to "
               + Instant.ofEpochSecond(approval.expires()));
     }
+    via.verified(agent.name(), Statement.APPROVE, request, ring, now)
+        .ifPresent(quorum::requireEntitled);
     return new SignedApproval(jws, approval);
   }
 }

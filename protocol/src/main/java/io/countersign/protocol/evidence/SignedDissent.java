@@ -1,9 +1,13 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.DissentV2;
 import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,6 +16,7 @@ import java.util.Optional;
  * accepted only for a {@link Renewal}.
  */
 public record SignedDissent(Jws jws, Dissent dissent) {
+  /** Maximum length of a dissent that its approver gave in person. */
   public static final int MAX_CHARS = 4 * 1024;
 
   /** Signs with a card's RSA user key. */
@@ -21,17 +26,54 @@ public record SignedDissent(Jws jws, Dissent dissent) {
   }
 
   /**
+   * Signs a dissent that others gave in the approver's name.
+   *
+   * @param agentSerial serial of the signing card: for a plain delegation, the delegate's
+   */
+  public static SignedDissent sign(Dissent dissent, Via via, String agentSerial, Jws.Signer card) {
+    byte[] payload = Json.write(via.equals(Via.NONE) ? dissent : DissentV2.of(dissent, via));
+    return new SignedDissent(Jws.sign("RS256", Dissent.TYPE, agentSerial, payload, card), dissent);
+  }
+
+  /**
+   * Parses a dissent without verifying it.
+   *
+   * @throws EvidenceException {@code jws} or {@code dissent} if it is malformed
+   */
+  public static SignedDissent again(String text) {
+    Jws jws = Jws.parse(text, Dissent.TYPE, Via.MAX_CARRIER_CHARS);
+    byte[] payload = jws.payload().toByteArray();
+    Optional<DissentV2> extension = DissentV2.of(payload);
+    extension.map(DissentV2::via).orElse(Via.NONE).requireLength(jws, MAX_CHARS);
+    return new SignedDissent(
+        jws,
+        extension
+            .map(DissentV2::dissent)
+            .orElseGet(() -> Json.read("dissent", payload, Dissent.class)));
+  }
+
+  /** Returns the proof that others gave this dissent, or {@link Via#NONE}. */
+  public Via via() {
+    return DissentV2.of(jws.payload().toByteArray()).map(DissentV2::via).orElse(Via.NONE);
+  }
+
+  /** Returns the delegates or the role's holder who gave this dissent, if the approver did not. */
+  public Optional<Acting> acting() {
+    return via().acting(dissent.agent());
+  }
+
+  /**
    * Parses a dissent and verifies it for one request.
    *
    * @throws EvidenceException {@code jws} or {@code dissent} if it is malformed; {@code
    *     dissent:request} if it is for another request; {@code dissent:agent} if the signer is not
    *     registered at that device; {@code dissent:signature}; {@code dissent:revoked}; {@code
    *     dissent:expired} if the card has expired; {@code dissent:clock} if it is dated in the
-   *     future
+   *     future; {@code delegation} and its subcodes
    */
   public static SignedDissent verified(String text, SignedRequest request, Ring ring, Instant now) {
-    Jws jws = Jws.parse(text, Dissent.TYPE, MAX_CHARS);
-    Dissent dissent = Json.read("dissent", jws.payload().toByteArray(), Dissent.class);
+    SignedDissent read = again(text);
+    Dissent dissent = read.dissent();
     check(
         dissent.request().equals(request.id().hex())
             && dissent.digest().equals(request.request().digest()),
@@ -47,7 +89,8 @@ public record SignedDissent(Jws jws, Dissent dissent) {
                             + dissent.agent()
                             + "' is not a registered agent of "
                             + dissent.device()));
-    jws.verify("RS256", agent.serial(), agent::verify, "dissent:signature");
+    Via via = read.via();
+    via.verifyCarrier(read.jws(), agent, ring, "dissent:signature");
     check(!ring.revokes(agent), "dissent:revoked", agent.name() + " is revoked");
     long seconds = now.getEpochSecond();
     check(
@@ -60,7 +103,8 @@ public record SignedDissent(Jws jws, Dissent dissent) {
         "says that it was signed at "
             + Instant.ofEpochSecond(dissent.issued())
             + ": set the clock");
-    return new SignedDissent(jws, dissent);
+    via.verified(agent.name(), dissent.act(), request, ring, now);
+    return read;
   }
 
   /**
@@ -92,6 +136,11 @@ public record SignedDissent(Jws jws, Dissent dissent) {
     }
     if (ring.policy().kind(dissent.agent()) != AgentKind.PERSON) {
       return Optional.of(dissent.agent() + " is a machine, and only people have a veto");
+    }
+    for (String name : acting().map(Acting::names).orElse(List.of())) {
+      if (Quorum.isOwn(ring, request, name)) {
+        return Optional.of(name + " controls the requester, and so has no veto");
+      }
     }
     // A refusal applies to all of a person's devices, whichever one it names.
     boolean entitled =

@@ -176,6 +176,23 @@ public sealed interface DeviceProtocol extends WireMessage {
   record Vetoed(Octets request, String device) implements DeviceProtocol {}
 
   /**
+   * Forwards a principal's revocation of a delegation. The device answers with {@link Revoked}, or
+   * with {@link Refused} for the certificate's id and attempt 0. Sent only in a ring whose records
+   * have version 3.
+   *
+   * @param certificate the 32-byte id of the delegation certificate
+   * @param revocation the principal's JWS
+   */
+  record Revoke(Octets certificate, String revocation) implements DeviceProtocol {}
+
+  /**
+   * Confirms that a revocation is in the device's log, or that its certificate has ended.
+   *
+   * @param device name of the device
+   */
+  record Revoked(Octets certificate, String device) implements DeviceProtocol {}
+
+  /**
    * A device's refusal of a message about this request and attempt.
    *
    * @param device name of the refusing device

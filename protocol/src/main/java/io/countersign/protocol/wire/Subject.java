@@ -45,6 +45,12 @@ public record Subject(Octets request, int attempt) {
     if (message instanceof DeviceProtocol.Vetoed m) {
       return new Subject(orEmpty(m.request()), 0);
     }
+    if (message instanceof DeviceProtocol.Revoke m) {
+      return new Subject(orEmpty(m.certificate()), 0);
+    }
+    if (message instanceof DeviceProtocol.Revoked m) {
+      return new Subject(orEmpty(m.certificate()), 0);
+    }
     return NONE;
   }
 

@@ -74,6 +74,8 @@ final class Messages {
             new Proved(REQUEST, 1, HEADER, 3, filled(96, 8)),
             new DeviceProtocol.Veto(REQUEST, "header.payload.signature", "a.b.c"),
             new DeviceProtocol.Vetoed(REQUEST, "amber"),
+            new DeviceProtocol.Revoke(REQUEST, "a.b.c"),
+            new DeviceProtocol.Revoked(REQUEST, "amber"),
             new DeviceProtocol.AskLocks(List.of(HEADER)),
             new DeviceProtocol.Locks(
                 List.of(new LockState("main", "locked", 1, List.of("ann"), HEADER, "a.b.c", ""))),

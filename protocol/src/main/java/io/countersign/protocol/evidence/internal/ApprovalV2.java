@@ -5,14 +5,16 @@ import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import java.util.Optional;
 
 /**
- * The payload of a version 2 approval: the fields of an {@link Approval}, and two more.
+ * The payload of a version 2 approval: the fields of an {@link Approval}, and three more.
  *
  * @param kind {@code person} or {@code machine}
  * @param after SHA-256, in hex, of the compact JWS of the previous approval in the device's chain;
  *     empty for the first, and for a key without chains
+ * @param via the proof that others decided in the approver's name, or {@link Via#NONE}
  */
 @ReadsUpTo(ApprovalV2.VERSION)
 public record ApprovalV2(
@@ -27,7 +29,8 @@ public record ApprovalV2(
     long issued,
     long expires,
     String kind,
-    String after) {
+    String after,
+    Via via) {
 
   static final int VERSION = 2;
 
@@ -38,7 +41,7 @@ public record ApprovalV2(
   }
 
   /** Extends an approval. */
-  public static ApprovalV2 of(Approval base, AgentKind kind, String after) {
+  public static ApprovalV2 of(Approval base, AgentKind kind, String after, Via via) {
     return new ApprovalV2(
         VERSION,
         base.request(),
@@ -51,7 +54,8 @@ public record ApprovalV2(
         base.issued(),
         base.expires(),
         kind.label(),
-        after);
+        after,
+        via);
   }
 
   /** Parses an approval's payload, or returns empty if it is of version 1. */

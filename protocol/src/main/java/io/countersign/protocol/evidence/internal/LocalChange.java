@@ -101,6 +101,7 @@ public final class LocalChange {
         policy.manufacturers(),
         policy.classes(),
         policy.limits(),
-        policy.custody());
+        policy.custody(),
+        policy.delegations());
   }
 }

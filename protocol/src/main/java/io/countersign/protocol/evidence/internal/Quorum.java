@@ -2,12 +2,15 @@ package io.countersign.protocol.evidence.internal;
 
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -103,6 +106,44 @@ public record Quorum(
     }
   }
 
+  /**
+   * Requires that the people who acted for an approver count for this request.
+   *
+   * @throws EvidenceException {@code approval:own}; {@code delegation:locked} for a plain
+   *     delegation where the approver's card must also unlock the share
+   */
+  public void requireEntitled(Acting acting) {
+    for (String name : acting.names()) {
+      if (isOwn(ring, request, name)) {
+        throw new EvidenceException("approval:own", name + ownRequest());
+      }
+    }
+    boolean unlocks =
+        UnlockDocument.isRequested(request)
+            || ring.policy().custody().unlock(request.key()).equals(Custody.Storage.REQUEST);
+    if (unlocks && acting.isPlain()) {
+      throw new EvidenceException(
+          "delegation:locked",
+          "key %s is locked, and a plain delegation cannot unlock it: %s must delegate a held key"
+              .formatted(request.key(), acting.principal()));
+    }
+  }
+
+  /** Returns true if a person does not count for a request because they control its requester. */
+  public static boolean isOwn(Ring ring, SigningRequest request, String person) {
+    return ring.policy()
+            .requester(request.requester())
+            .filter(r -> r.person().equals(person))
+            .isPresent()
+        && !ring.settings(request.key()).selfApproval();
+  }
+
+  private String ownRequest() {
+    return " controls the requester "
+        + request.requester()
+        + " and does not count for their own request";
+  }
+
   private record Objection(String check, String detail) {}
 
   private Optional<Objection> objection(Ring.Agent agent) {
@@ -123,17 +164,8 @@ public record Quorum(
     if (local && policy.kind(agent.name()) != AgentKind.PERSON) {
       return objection("approval:rule", " is a machine, and only people decide a local change");
     }
-    boolean own =
-        policy
-            .requester(request.requester())
-            .filter(r -> r.person().equals(agent.name()))
-            .isPresent();
-    if (own && !ring.settings(request.key()).selfApproval()) {
-      return objection(
-          "approval:own",
-          " controls the requester "
-              + request.requester()
-              + " and does not count for their own request");
+    if (isOwn(ring, request, agent.name())) {
+      return objection("approval:own", ownRequest());
     }
     if (policy
         .machine(agent.name())
@@ -177,18 +209,16 @@ public record Quorum(
   }
 
   /**
-   * Returns the approvals that count, one per agent. For a chained key, that is the longest
-   * unbroken chain, in order; the next approval must follow its last. The quorum is met if there
-   * are {@link #need} or more.
+   * Returns the approvals that count: the most that share no approver, delegate or holder. For a
+   * chained key, that is the longest unbroken chain, in order; the next approval must follow its
+   * last. The quorum is met if there are {@link #need} or more.
    *
    * @param verified approvals that {@link SignedApproval#verified} accepted for {@link
    *     #approvingDevice}
    */
   public List<SignedApproval> counting(Collection<SignedApproval> verified) {
     if (!chained) {
-      Map<String, SignedApproval> byAgent = new LinkedHashMap<>();
-      verified.forEach(approval -> byAgent.putIfAbsent(approval.approval().agent(), approval));
-      return List.copyOf(byAgent.values());
+      return Disjoint.most(verified, SignedApproval::names);
     }
     Map<String, SignedApproval> byLink = new LinkedHashMap<>();
     verified.forEach(approval -> byLink.put(approval.link(), approval));
@@ -224,24 +254,34 @@ public record Quorum(
     for (SignedApproval left : verified) {
       String agent = left.approval().agent();
       notCounted.accept(
-          counting.stream().anyMatch(one -> one.approval().agent().equals(agent))
-              ? "approval:twice: " + agent + " counts once"
-              : "approval:chain: the approval of " + agent + " does not continue the chain");
+          shared(left, counting)
+              .map(name -> "approval:twice: " + name + " counts once")
+              .orElse("approval:chain: the approval of " + agent + " does not continue the chain"));
     }
     return counting;
   }
 
+  /** Returns a name that stands behind both an approval and one of some others. */
+  public static Optional<String> shared(SignedApproval approval, List<SignedApproval> others) {
+    Set<String> names = approval.names();
+    return others.stream()
+        .flatMap(one -> one.names().stream())
+        .filter(names::contains)
+        .sorted()
+        .findFirst();
+  }
+
   /**
-   * Returns the chain, or nothing if a link is missing or an agent occurs twice. Links are hashes,
-   * so they form no cycle.
+   * Returns the chain, or nothing if a link is missing or a name occurs twice. Links are hashes, so
+   * they form no cycle.
    */
   private static List<SignedApproval> chainEndingWith(
       SignedApproval last, Map<String, SignedApproval> byLink) {
     List<SignedApproval> chain = new ArrayList<>(List.of(last));
-    Set<String> agents = new HashSet<>(Set.of(last.approval().agent()));
+    Set<String> names = new HashSet<>(last.names());
     for (String after = last.after(); !after.isEmpty(); after = chain.get(0).after()) {
       SignedApproval previous = byLink.get(after);
-      if (previous == null || !agents.add(previous.approval().agent())) {
+      if (previous == null || !previous.names().stream().allMatch(names::add)) {
         return List.of();
       }
       chain.add(0, previous);

@@ -3,6 +3,7 @@ package io.countersign.deploy.review.internal;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.MachineRule;
@@ -68,7 +69,7 @@ final class Entries {
     entries.entry("ring", record.ring());
     record.parties().forEach(party -> entries.party(party, policy));
     policy.requesters().forEach(entries::requester);
-    policy.people().forEach(entries::person);
+    policy.people().forEach(person -> entries.person(person, policy));
     policy.machines().forEach(entries::machine);
     grouped(record.agents(), RingRecord.AgentEntry::name, agent -> agent)
         .forEach((name, registrations) -> entries.approver(name, registrations, policy));
@@ -79,7 +80,22 @@ final class Entries {
     policy.manufacturers().forEach(entries::manufacturer);
     policy.classes().forEach(entries::localClass);
     entries.custody(policy.custody());
+    entries.delegations(policy.delegations());
     return entries.kinds;
+  }
+
+  private void delegations(Delegations all) {
+    for (Delegations.Held held : all.held()) {
+      entry("approver", held.name()).put("nodes that hold the key", or(held.nodes(), NONE));
+    }
+    for (Delegations.Role role : all.roles()) {
+      entry("approver", role.name())
+          .put("holders who may act as this role", or(role.holders(), NONE));
+    }
+    for (Delegations.Service service : all.services()) {
+      entry("party", service.node()).put("held-key service", service.address());
+    }
+    all.revoked().forEach(id -> entry("revocation of delegation", id).flag("permanent", true));
   }
 
   private Fields entry(String kind, String name) {
@@ -109,9 +125,9 @@ final class Entries {
         .put("linked person", requester.person());
   }
 
-  private void person(AccessPolicy.Person person) {
+  private void person(AccessPolicy.Person person, AccessPolicy policy) {
     entry("approver", person.name())
-        .put("kind", "person")
+        .put("kind", Members.kind(policy, person.name()))
         .put("title", person.title().isEmpty() ? "" : quoted(person.title()))
         .put("class", person.agentClass())
         .put("enrolment", Fingerprints.enrolment(person.enrolment()));

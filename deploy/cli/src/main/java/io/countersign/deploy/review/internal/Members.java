@@ -6,8 +6,13 @@ import io.countersign.protocol.evidence.AccessPolicy;
 public final class Members {
   private Members() {}
 
-  /** Returns the name, followed by {@code (person)} or {@code (machine)}. */
+  /** Returns the name, followed by its {@link #kind} in brackets. */
   public static String label(AccessPolicy policy, String agent) {
-    return agent + (policy.person(agent).isPresent() ? " (person)" : " (machine)");
+    return agent + " (" + kind(policy, agent) + ")";
+  }
+
+  /** Returns {@code person}, {@code role} or {@code machine}. */
+  public static String kind(AccessPolicy policy, String agent) {
+    return policy.delegations().role(agent).isPresent() ? "role" : policy.kind(agent).label();
   }
 }

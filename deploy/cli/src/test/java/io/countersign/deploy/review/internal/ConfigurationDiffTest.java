@@ -7,6 +7,7 @@ import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.KeyEpochs;
@@ -204,7 +205,12 @@ class ConfigurationDiffTest {
                         one,
                         List.of(new Custody.Lock("main", 2, one)))),
                 List.of(new Custody.Restore("r1", "device-1", "b1")),
-                List.of(new Custody.Origin("device-3", one)))));
+                List.of(new Custody.Origin("device-3", one))),
+            new Delegations(
+                List.of(new Delegations.Held("zoe", one)),
+                List.of(new Delegations.Role("zoe", one)),
+                List.of(new Delegations.Service("one", "host:1")),
+                one)));
   }
 
   /** Returns, by path, the copies of a value that differ from it in one place. */
