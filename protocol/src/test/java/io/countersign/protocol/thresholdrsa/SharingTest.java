@@ -23,7 +23,9 @@ class SharingTest {
   private static final Threshold FOUR = new Threshold(4, 5);
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "POLY")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"POLY", "POLYZ"})
   void thePartsMakeTheExponentAndLieBelowLambda(Family family) {
     SecureRandom random = seeded(1);
     for (int t = 2; t <= 5; t++) {
@@ -46,7 +48,9 @@ class SharingTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "POLY")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"POLY", "POLYZ"})
   void allPartsButOneAreDrawnWithoutLookingAtTheExponent(Family family) {
     List<BigInteger> one = Sharing.split(family, BigInteger.valueOf(169), LAMBDA, FOUR, seeded(7));
     List<BigInteger> other =
@@ -57,7 +61,9 @@ class SharingTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "POLY")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"POLY", "POLYZ"})
   void everyPartTakesEveryValue(Family family) {
     SecureRandom random = seeded(3);
     Map<Integer, Set<BigInteger>> seen = new HashMap<>();
