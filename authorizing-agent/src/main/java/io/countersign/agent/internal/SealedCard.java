@@ -5,10 +5,10 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.Enc;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -20,7 +20,6 @@ import java.security.SecureRandom;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
-import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -28,9 +27,6 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
-import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
-import org.bouncycastle.crypto.params.Argon2Parameters;
-import org.bouncycastle.util.Strings;
 
 /**
  * The JSON file of a card. The private keys are encrypted with AES-256-GCM under a key that
@@ -53,7 +49,6 @@ record SealedCard(
   private static final String TYPE = "countersign-card";
   private static final int SALT_BYTES = 16;
   private static final int NONCE_BYTES = 12;
-  private static final int KEY_BYTES = 32;
   private static final int TAG_BITS = 128;
   private static final HexFormat HEX = HexFormat.of();
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -173,19 +168,8 @@ record SealedCard(
   }
 
   private Cipher cipher(int mode, char[] pin) throws GeneralSecurityException {
-    Argon2BytesGenerator argon2 = new Argon2BytesGenerator();
-    argon2.init(
-        new Argon2Parameters.Builder(Argon2Parameters.ARGON2_id)
-            .withVersion(Argon2Parameters.ARGON2_VERSION_13)
-            .withMemoryAsKB(argon2id.memoryKib())
-            .withIterations(argon2id.passes())
-            .withParallelism(argon2id.lanes())
-            .withSalt(HEX.parseHex(salt))
-            .build());
-    byte[] secret = normalized(pin);
-    byte[] key = new byte[KEY_BYTES];
+    byte[] key = PinHash.of(argon2id, Octets.of(HEX.parseHex(salt))).derive(pin);
     try {
-      argon2.generateBytes(secret, key);
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
       cipher.init(
           mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BITS, HEX.parseHex(nonce)));
@@ -193,16 +177,8 @@ record SealedCard(
       cipher.updateAAD(header.toOctets().toByteArray());
       return cipher;
     } finally {
-      erase(secret, key);
+      erase(key);
     }
-  }
-
-  /** Returns UTF-8 in form NFC, because keyboards differ in how they compose accented letters. */
-  private static byte[] normalized(char[] pin) {
-    CharBuffer chars = CharBuffer.wrap(pin);
-    return chars.chars().allMatch(c -> c < 0x80)
-        ? Strings.toUTF8ByteArray(pin)
-        : Normalizer.normalize(chars, Normalizer.Form.NFC).getBytes(StandardCharsets.UTF_8);
   }
 
   private static PublicKey publicKey(String algorithm, String hex) throws GeneralSecurityException {

@@ -62,6 +62,11 @@ final class OpensslDerivedKey extends DerivedKey {
     }
   }
 
+  /** Returns the key's bytes, which must not be used after close. */
+  SecureBuffer buffer() {
+    return key;
+  }
+
   /** Like {@link #seal}, for a plaintext in secure memory. */
   synchronized byte[] sealSecure(byte[] nonce, byte[] associatedData, SecureBuffer plain) {
     try (NativeGcm gcm = new NativeGcm(key.address(), checked(nonce))) {

@@ -331,6 +331,11 @@ public final class Ring {
     return view.revokes(agent);
   }
 
+  /** Returns true if this record or an earlier one lists a card with this key. */
+  public boolean hasListed(RSAPublicKey card) {
+    return view.past.keyOwners().containsKey(Octets.of(card.getModulus().toByteArray()));
+  }
+
   public Collection<Party> parties() {
     return List.copyOf(view.parties.values());
   }

@@ -219,12 +219,26 @@ public record NodeConfig(
    *
    * @param people agents who keep their own cards and decide in person
    */
-  public record AgentsPart(List<CardFiles> cards, List<String> people) implements Part {
+  public record AgentsPart(List<CardFiles> cards, List<String> people, Optional<HeldKeys> heldKeys)
+      implements Part {
+    /** Creates the settings of a node that holds no keys for people. */
+    public AgentsPart(List<CardFiles> cards, List<String> people) {
+      this(cards, people, Optional.empty());
+    }
+
     public AgentsPart {
       cards = List.copyOf(cards);
       people = List.copyOf(people);
     }
   }
+
+  /**
+   * The held-key service of an agents' node.
+   *
+   * @param listen the local address of its HTTPS listener
+   * @param folder holds the wrapped keys and the invitations
+   */
+  public record HeldKeys(Endpoint listen, Path folder) {}
 
   /**
    * A hosted card.

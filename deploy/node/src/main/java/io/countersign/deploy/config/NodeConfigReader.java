@@ -193,7 +193,7 @@ public final class NodeConfigReader {
         return part;
       }
       case "agents" -> {
-        return agents(fields.objects("cards"), problems);
+        return agents(fields.objects("cards"), heldKeys(fields, local), problems);
       }
       case "coordinator" -> {
         return CoordinatorReader.part(fields.object("coordinator"), problems);
@@ -256,7 +256,20 @@ public final class NodeConfigReader {
     return target;
   }
 
-  private static AgentsPart agents(List<Fields> cards, Problems problems) {
+  private static Optional<NodeConfig.HeldKeys> heldKeys(Fields node, BindReader local) {
+    if (!node.has("held-keys")) {
+      return Optional.empty();
+    }
+    Fields held = node.object("held-keys");
+    var part =
+        new NodeConfig.HeldKeys(
+            local.of("held-keys", held.endpoint("listen")), held.path("folder"));
+    held.close();
+    return Optional.of(part);
+  }
+
+  private static AgentsPart agents(
+      List<Fields> cards, Optional<NodeConfig.HeldKeys> held, Problems problems) {
     List<CardFiles> hosted = new ArrayList<>();
     List<String> people = new ArrayList<>();
     for (Fields fields : cards) {
@@ -275,7 +288,7 @@ public final class NodeConfigReader {
       }
       fields.close();
     }
-    return new AgentsPart(hosted, people);
+    return new AgentsPart(hosted, people, held);
   }
 
   private static String name(Fields fields, String key, Problems problems) {

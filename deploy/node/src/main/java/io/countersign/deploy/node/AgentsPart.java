@@ -11,10 +11,12 @@ import io.countersign.agent.Card;
 import io.countersign.agent.HostedAgent;
 import io.countersign.agent.PinFile;
 import io.countersign.agent.internal.CardLocation;
+import io.countersign.agent.internal.held.HeldHistory;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.log.LogMemory;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.RecordMark;
@@ -25,6 +27,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +44,7 @@ final class AgentsPart implements NodePart {
   private final NodeLog log;
   private final ApprovalHistory history;
   private final Clock clock;
+  private Optional<HeldKeysPart> heldKeys = Optional.empty();
 
   private AgentsPart(
       String name,
@@ -88,6 +92,8 @@ final class AgentsPart implements NodePart {
             .toList();
     AgentSetup.requireFitting(config.node(), keys.ring(), keys.identity(), seats, people);
     ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock);
+    HeldHistory held = new HeldHistory();
+    LogMemory memory = held.and(history);
     RecordMark records = new RecordMark();
     NodeLog log =
         NodeLog.open(
@@ -95,12 +101,24 @@ final class AgentsPart implements NodePart {
             LogOwners.of(config.node(), keys.identity()),
             clock,
             record -> {
-              history.accept(record);
+              memory.accept(record);
               records.accept(record);
             });
-    log.remember(history);
+    log.remember(memory);
     records.agree(keys.ring(), log);
-    return new AgentsPart(config.node(), keys, seats, enrolled, people, log, history, clock);
+    AgentsPart part =
+        new AgentsPart(config.node(), keys, seats, enrolled, people, log, history, clock);
+    if (agents.heldKeys().isPresent()) {
+      part.heldKeys =
+          Optional.of(
+              new HeldKeysPart(config.node(), agents.heldKeys().get(), keys, log, held, clock));
+    }
+    return part;
+  }
+
+  @Override
+  public void ended() {
+    heldKeys.ifPresent(HeldKeysPart::close);
   }
 
   private static ApproverCard unlock(NodeConfig.CardFiles files) {

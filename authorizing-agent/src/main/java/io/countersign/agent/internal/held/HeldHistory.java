@@ -1,0 +1,64 @@
+package io.countersign.agent.internal.held;
+
+import io.countersign.protocol.log.LogMemory;
+import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.log.Restoration;
+import io.countersign.protocol.log.Rollback;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The state of each held key, replayed from the audit log. An accepted rollback or a restore locks
+ * every key, because wrong PINs may be among the lost entries. Thread-safe.
+ */
+public final class HeldHistory implements LogMemory {
+  private final Map<String, KeyState> states = new LinkedHashMap<>();
+  private boolean rolledBack;
+
+  @Override
+  public synchronized void accept(LogRecord record) {
+    KeyState.of(record).ifPresent(state -> states.put(state.serial(), state));
+    rolledBack |= record.kind().equals(Rollback.FOUND);
+    if (record.kind().equals(Rollback.ACCEPTED) || record.kind().equals(Restoration.RESTORED)) {
+      rolledBack = false;
+      states.replaceAll((serial, state) -> state.isDestroyed() ? state : state.rolledBack(0));
+    }
+  }
+
+  @Override
+  public synchronized Optional<Stream<LogRecord>> records(Instant now) {
+    List<KeyState> all = List.copyOf(states.values());
+    return Optional.of(all.stream().map(state -> LogRecord.of(now, state.entry())));
+  }
+
+  /** Returns one memory that feeds and saves both this and another. */
+  public LogMemory and(LogMemory other) {
+    return new LogMemory() {
+      @Override
+      public void accept(LogRecord record) {
+        other.accept(record);
+        HeldHistory.this.accept(record);
+      }
+
+      @Override
+      public Optional<Stream<LogRecord>> records(Instant now) {
+        return other
+            .records(now)
+            .map(first -> Stream.concat(first, HeldHistory.this.records(now).orElseThrow()));
+      }
+    };
+  }
+
+  /** Returns true if the node has found a rollback that nobody has accepted. */
+  synchronized boolean isRolledBack() {
+    return rolledBack;
+  }
+
+  synchronized Optional<KeyState> state(String serial) {
+    return Optional.ofNullable(states.get(serial));
+  }
+}

@@ -1,0 +1,103 @@
+package io.countersign.deploy.node;
+
+import io.countersign.agent.internal.CardLocation;
+import io.countersign.agent.internal.held.HeldFolder;
+import io.countersign.agent.internal.held.HeldHistory;
+import io.countersign.agent.internal.held.HeldKeyService;
+import io.countersign.agent.internal.held.HeldTransport;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.tls.PeerPolicy;
+import io.countersign.deploy.tls.RingTls;
+import io.countersign.deploy.web.internal.NodeListener;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.log.NodeLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+
+/** The held-key service of an agents' node, with its listener. */
+final class HeldKeysPart implements AutoCloseable {
+  private static final long SWEEP_SECONDS = 2;
+
+  private final HeldKeyService service;
+  private final NodeListener listener;
+  private final ScheduledExecutorService sweeper =
+      Executors.newSingleThreadScheduledExecutor(HeldKeysPart::daemon);
+
+  /**
+   * @throws IOException if libcrypto is missing or the address cannot be bound
+   */
+  HeldKeysPart(
+      String node,
+      NodeConfig.HeldKeys config,
+      NodeKeys keys,
+      NodeLog log,
+      HeldHistory history,
+      Clock clock)
+      throws IOException {
+    HeldFolder folder = new HeldFolder(config.folder());
+    Endpoint at = config.listen();
+    RingTls tls = new RingTls(keys.tls(), keys.ring(), PeerPolicy.api(), clock);
+    try {
+      service =
+          new HeldKeyService(
+              new HeldKeyService.Parts(
+                  node,
+                  keys.ring(),
+                  keys.agreement(),
+                  folder,
+                  log,
+                  history,
+                  clock,
+                  CardLocation.KEY_BITS));
+      Map<String, NodeListener.Route> routes = new HashMap<>();
+      routes.put(
+          HeldTransport.PATH, new NodeListener.Route(HeldKeyService.MAX_CALL_BYTES, service::call));
+      listener =
+          new NodeListener(
+              new InetSocketAddress(at.host(), at.port()),
+              tls::context,
+              tls.parameters(),
+              routes,
+              clock);
+    } catch (IOException | IllegalStateException e) {
+      throw new IOException(
+          "cannot serve held keys at %s: %s. Correct that, or remove held-keys from node.conf"
+              .formatted(at, e.getMessage()),
+          e);
+    }
+    Future<?> unused =
+        sweeper.scheduleWithFixedDelay(this::sweep, 0, SWEEP_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "held-keys");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private void sweep() {
+    try {
+      service.sweep();
+    } catch (EvidenceException | UncheckedIOException e) {
+      LoggerFactory.getLogger(HeldKeysPart.class)
+          .warn("cannot destroy ended keys: {}", e.getMessage());
+    }
+  }
+
+  @Override
+  public void close() {
+    listener.close();
+    sweeper.shutdown();
+  }
+}

@@ -1,0 +1,28 @@
+package io.countersign.deploy.web.internal;
+
+import java.net.InetAddress;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Limits the calls of each address per second. Thread-safe. */
+final class CallRate {
+  static final int PER_SECOND = 100;
+
+  private final Clock clock;
+  private final Map<InetAddress, Integer> calls = new HashMap<>();
+  private long second;
+
+  CallRate(Clock clock) {
+    this.clock = clock;
+  }
+
+  synchronized boolean admits(InetAddress caller) {
+    long now = clock.instant().getEpochSecond();
+    if (now != second) {
+      second = now;
+      calls.clear();
+    }
+    return calls.merge(caller, 1, Integer::sum) <= PER_SECOND;
+  }
+}

@@ -1,0 +1,5 @@
+/** The HTTPS listener of an agents' node: {@code NodeListener}, limited by {@code CallRate}. */
+@NullMarked
+package io.countersign.deploy.web.internal;
+
+import org.jspecify.annotations.NullMarked;
