@@ -177,6 +177,7 @@ public final class HeldCard implements ApproverCard {
 
   private byte[] use(String op, byte[] message, List<String> nodes) {
     List<String> reasons = new ArrayList<>();
+    Throwable lost = null;
     for (String node : nodes) {
       if (ended != null) {
         throw new CardException(ended);
@@ -186,6 +187,7 @@ public final class HeldCard implements ApproverCard {
         done = callUntilFresh(HeldCall.plain(op, serial(), message), node);
       } catch (CardException unreachable) {
         reasons.add(String.valueOf(unreachable.getMessage()));
+        lost = unreachable.getCause();
         continue;
       }
       if (done.answer().is(HeldAnswer.OK)) {
@@ -203,7 +205,7 @@ public final class HeldCard implements ApproverCard {
         throw new CardException(ended);
       }
     }
-    throw new CardException(String.join("; ", reasons));
+    throw new CardException(String.join("; ", reasons), lost);
   }
 
   private record Exchange(HeldCall call, HeldAnswer answer) {}
@@ -277,7 +279,7 @@ public final class HeldCard implements ApproverCard {
         return read(node, transport.post(node, json), HeldAnswer.class);
       } catch (IOException e) {
         if (last) {
-          throw new CardException(node + " does not answer: " + e.getMessage(), e);
+          throw new CardException(String.valueOf(e.getMessage()), e);
         }
       }
     }
