@@ -43,6 +43,7 @@ final class ServiceCheck {
             Diagnosis.good(
                 "requester", config.requester() + "'s keys match the configuration record"));
         parts.addAll(answers(config, keys, clock));
+        parts.addAll(HeldKeysCheck.of(keys.ring()));
         for (String warning : ExpiryWarnings.of(keys.ring(), clock.instant())) {
           parts.add(Diagnosis.of("expiry", Verdict.NOTE, warning));
         }

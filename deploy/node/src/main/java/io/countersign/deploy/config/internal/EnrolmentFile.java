@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -41,6 +42,14 @@ public record EnrolmentFile(String jws, Enrolment enrolment) {
    * @throws CardException if the card has no agreement key, or fails
    */
   public static EnrolmentFile signedBy(ApproverCard card, List<byte[]> chain, Instant now) {
+    return signedBy(card, chain, now, UnaryOperator.identity());
+  }
+
+  /**
+   * Like {@link #signedBy(ApproverCard, List, Instant)}, but says first where the keys are held.
+   */
+  public static EnrolmentFile signedBy(
+      ApproverCard card, List<byte[]> chain, Instant now, UnaryOperator<Enrolment> place) {
     ApproverCard.Agreement agreement =
         card.agreement()
             .orElseThrow(
@@ -52,13 +61,15 @@ public record EnrolmentFile(String jws, Enrolment enrolment) {
                             + " 'countersign card new'"));
     HexFormat hex = HexFormat.of();
     String jws =
-        new Enrolment(
-                Enrolment.VERSION,
-                card.name(),
-                hex.formatHex(card.publicKey().getEncoded()),
-                hex.formatHex(agreement.publicKey().getEncoded()),
-                chain.stream().map(hex::formatHex).toList(),
-                now.getEpochSecond())
+        place
+            .apply(
+                new Enrolment(
+                    Enrolment.VERSION,
+                    card.name(),
+                    hex.formatHex(card.publicKey().getEncoded()),
+                    hex.formatHex(agreement.publicKey().getEncoded()),
+                    chain.stream().map(hex::formatHex).toList(),
+                    now.getEpochSecond()))
             .sign(card::sign);
     return new EnrolmentFile(jws, Enrolment.verified(jws));
   }
@@ -116,7 +127,9 @@ public record EnrolmentFile(String jws, Enrolment enrolment) {
       throw new ConfigException(file + " is cut short: it lacks the line " + END);
     }
     // A PKCS#12 file begins with a DER sequence of two length bytes, which is not valid UTF-8.
-    if (text.contains("\"countersign-card\"") || text.startsWith("0\uFFFD")) {
+    if (text.contains("\"countersign-card\"")
+        || text.contains("\"countersign-held-card\"")
+        || text.startsWith("0\uFFFD")) {
       throw new ConfigException(
           file
               + " looks like a card, which stays with its owner. Name the enrolment request, which"

@@ -21,6 +21,7 @@ import io.countersign.deploy.cli.internal.member.WelcomeCommand;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.policy.AddAgentCommand;
+import io.countersign.deploy.cli.internal.policy.AllowCopyCommand;
 import io.countersign.deploy.cli.internal.policy.CertificateCommand;
 import io.countersign.deploy.cli.internal.policy.ClassCommands;
 import io.countersign.deploy.cli.internal.policy.KeySettingsCommand;
@@ -72,6 +73,7 @@ import picocli.CommandLine.Parameters;
       DiffCommand.class,
       AddAgentCommand.class,
       ReplaceCardCommand.class,
+      AllowCopyCommand.class,
       RightsCommand.class,
       QuorumCommand.class,
       KeySettingsCommand.class,

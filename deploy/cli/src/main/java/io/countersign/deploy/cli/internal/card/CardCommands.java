@@ -12,6 +12,8 @@ import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.PinPrompt;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.internal.HeldAt;
+import io.countersign.deploy.client.internal.HeldLocation;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.Name;
@@ -39,8 +41,9 @@ import picocli.CommandLine.Parameters;
     name = "card",
     description = {
       "Create and manage your approver's card.",
-      "A card is a file, or a pair of keys on a smart card or HSM. See docs/cards.md."
+      "A card's keys are in a file, on a smart card or HSM, or held at a node. See docs/cards.md."
     },
+    subcommands = {CopyCommand.class, UnlockCardCommand.class, DestroyCommand.class},
     mixinStandardHelpOptions = true)
 public final class CardCommands {
   /** Options of all card commands. */
@@ -58,6 +61,14 @@ public final class CardCommands {
         names = "--non-interactive",
         description = "Never prompt. Fail if required input is missing.")
     private boolean nonInteractive;
+
+    static Options of(CardOptions card, RingOptions ring) {
+      Options options = new Options();
+      options.card = card;
+      options.format = ring.json() ? RingOptions.Format.json : RingOptions.Format.text;
+      options.nonInteractive = ring.isNonInteractive();
+      return options;
+    }
 
     boolean json() {
       return format == RingOptions.Format.json;
@@ -97,26 +108,50 @@ public final class CardCommands {
         "Generates a signature key and an agreement key, and never replaces a card. For a file"
             + " you choose a PIN; a token asks for its own.",
         "Example: countersign card new ada --card ada.card",
-        "Exit codes: 0 created; 1 local error."
+        "Example: countersign card new ada --held-at vault --invitation ada.invitation",
+        "Exit codes: 0 created; 1 local error; 2 the node is unreachable."
       },
       mixinStandardHelpOptions = true)
   int create(
       @Parameters(paramLabel = "NAME", description = "Your approver name.") String name,
-      @Mixin Options options,
-      @Mixin Output output)
-      throws InterruptedException {
+      @Mixin CardOptions cardOptions,
+      @Mixin RingOptions ring,
+      @Mixin Output output,
+      @Option(
+              names = "--held-at",
+              paramLabel = "NODE",
+              defaultValue = "",
+              description =
+                  "Have this agents' node generate and hold the keys. The card is then a small file"
+                      + " (default: NAME.card).")
+          String node,
+      @Mixin HeldOptions held)
+      throws IOException, InterruptedException {
+    Options options = Options.of(cardOptions, ring);
     if (!Name.isValid(name)) {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "an approver's name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'");
     }
-    CardLocation location = options.card.location();
-    location.requireFree(name);
-    OutputFile unused = output.of(name, options, List.of());
+    if (!node.isEmpty()) {
+      options.card.defaultTo(name + ".card");
+    } else if (held.file().isPresent()) {
+      throw new CommandFailure(ExitCode.LOCAL, "--invitation goes with --held-at NODE");
+    }
+    CardLocation named = options.card.location();
+    if (!node.isEmpty() && named.file().isEmpty()) {
+      throw new CommandFailure(ExitCode.LOCAL, "with --held-at, --card must name a file");
+    }
+    named.requireFree(name);
+    OutputFile unused = output.of(name, options, held.file().stream().toList());
+    CardLocation location =
+        node.isEmpty()
+            ? named
+            : HeldLocation.invited(named.file().orElseThrow(), held.invitation(ring, node, name));
     EnrolmentFile request;
     try (ApproverCard card =
         options.card.withPinOfNewCard(options.nonInteractive, pin -> location.create(name, pin))) {
-      request = EnrolmentFile.signedBy(card, List.of(), clock.instant());
+      request = enrolment(location, card, List.of());
     }
     try {
       // Checked again now that the card exists, because the output may be the card's own file.
@@ -159,7 +194,7 @@ public final class CardCommands {
             pin -> {
               List<byte[]> chain = given.isEmpty() ? location.chain(shown.name(), pin) : given;
               try (ApproverCard card = location.open(options.card.agent(), pin)) {
-                return EnrolmentFile.signedBy(card, chain, clock.instant());
+                return enrolment(location, card, chain);
               }
             });
     return write(request, file, options);
@@ -169,7 +204,8 @@ public final class CardCommands {
       name = "show",
       description = {
         "Show the name, serial and words of a card or enrolment.",
-        "Only a PKCS#12 card asks for its PIN.",
+        "Only a PKCS#12 card asks for its PIN. For a server-held card, its nodes are asked for the"
+            + " key's state.",
         "Example: countersign card show ada.enrol",
         "Exit codes: 0 shown; 1 local error; 6 the request is damaged or forged."
       },
@@ -184,7 +220,7 @@ public final class CardCommands {
           String request) {
     report(
         request.isEmpty()
-            ? CardReport.of(publicData(options))
+            ? CardReport.of(publicData(options)).at(options.card.location())
             : CardReport.of(EnrolmentFile.read(Path.of(request)).enrolment()),
         options,
         Console::print);
@@ -195,7 +231,7 @@ public final class CardCommands {
       name = "pin",
       description = {
         "Change a card's PIN.",
-        "Copies of a card file keep the old PIN.",
+        "Copies of a card file keep the old PIN. A server-held card needs no node for this.",
         "Example: countersign card pin --card ada.card",
         "Exit codes: 0 changed; 1 local error."
       },
@@ -225,10 +261,23 @@ public final class CardCommands {
             });
     if (options.json()) {
       Console.json(result);
+    } else if (location instanceof HeldLocation) {
+      Console.print(
+          "The PIN is changed. The node checks it at the next use: if it refuses the new PIN, the"
+              + " old one was mistyped here, and still works.");
     } else {
       Console.print("The PIN is changed.");
     }
     return ExitCode.DONE.code();
+  }
+
+  private EnrolmentFile enrolment(CardLocation location, ApproverCard card, List<byte[]> chain) {
+    if (location instanceof HeldLocation held) {
+      HeldAt first = held.nodes().get(0);
+      return EnrolmentFile.signedBy(
+          card, chain, clock.instant(), own -> own.held(first.node(), first.address()));
+    }
+    return EnrolmentFile.signedBy(card, chain, clock.instant());
   }
 
   private static PublicCard publicData(Options options) {

@@ -62,6 +62,27 @@ public final class ApproverOptions {
     }
   }
 
+  /** Fetches the ring's current record, as the holder of this card or as its requester. */
+  public Ring currentRing(ApproverCard opened) throws InterruptedException {
+    Optional<ConnectionFile> file = connectionFile();
+    if (file.isEmpty()) {
+      try (Session session = Session.current(ring.existing())) {
+        return session.ring();
+      }
+    }
+    CardConnection own = connect(file.get(), opened);
+    own.synchronize();
+    return own.ring();
+  }
+
+  public CardOptions cardOptions() {
+    return card;
+  }
+
+  public RingOptions ringOptions() {
+    return ring;
+  }
+
   boolean isNonInteractive() {
     return ring.isNonInteractive();
   }

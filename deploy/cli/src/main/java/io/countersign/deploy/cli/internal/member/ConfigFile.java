@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.member;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
@@ -37,6 +38,15 @@ final class ConfigFile {
   /** Sets a value, given as HOCON. */
   void set(String path, String value) {
     document = document.withValueText(path, value);
+  }
+
+  boolean has(String path) {
+    return document.hasPath(path);
+  }
+
+  Endpoint endpoint(String path) {
+    Config at = ConfigFactory.parseString(document.render()).resolve().getConfig(path);
+    return new Endpoint(at.getString("host"), at.getInt("port"));
   }
 
   void remove(String path) {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "configure",
     description = {
-      "Give a node a card, a database, targets or operators.",
+      "Change a node's cards, services, database or operators.",
       "It changes node.conf. A local ring's supervisor then restarts the node; restart any other"
           + " node yourself.",
       "Example: countersign node configure agents-2 --card bot.card --pin-file bot.pin",
@@ -68,27 +68,24 @@ public final class ConfigureCommand implements Callable<Integer> {
     Installer.requireOwn(options.home());
     RingFolder.NodeFolder node = options.node(name);
     NodeConfig config = NodeConfigReader.read(node.config());
-    Ring ring = Ring.pinned(TextFile.line(config.recordFile(), Jws.MAX_CHARS), config.recordPin());
-    RecordFolder.beside(config.recordFile()).obey(ring);
+    Ring ring = ringOf(config);
     settings.check(ring);
     ConfigFile file = new ConfigFile(node.config());
     if (config.role() == Role.AGENTS && card != null && pin != null) {
       host(ring, file, card, pin);
+      settings.applyTo(file, Role.AGENTS);
     } else if (settings.isFor(config.role()) && card == null) {
       settings.applyTo(file, config.role());
     } else {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "%s has the role %s: give --card and --pin-file for agents, --database-url for coordinator, --target for heartbeat, or --operators for satellite"
+          "%s has the role %s: give --card and --pin-file or --held-keys for agents, --database-url for coordinator, --target for heartbeat, or --operators for satellite"
               .formatted(name, config.role().label()));
     }
     file.save();
-    NodeProcess process = new NodeProcess(node);
-    boolean supervised =
-        new LocalRing(options.folder()).supervisor().isPresent() && !process.held();
+    boolean supervised = isSupervised(options, name);
     if (supervised) {
-      process.alive().ifPresent(ProcessHandle::destroy);
-      process.release();
+      restart(node);
     }
     String result = supervised ? "is configured, and restarts" : "is configured: restart it";
     if (options.json()) {
@@ -97,6 +94,25 @@ public final class ConfigureCommand implements Callable<Integer> {
       Console.say(name + ": " + result);
     }
     return ExitCode.DONE.code();
+  }
+
+  /** Reads the records that a node has. */
+  static Ring ringOf(NodeConfig config) throws IOException {
+    Ring ring = Ring.pinned(TextFile.line(config.recordFile(), Jws.MAX_CHARS), config.recordPin());
+    RecordFolder.beside(config.recordFile()).obey(ring);
+    return ring;
+  }
+
+  /** Returns true if a local ring's supervisor keeps the node running. */
+  static boolean isSupervised(RingOptions options, String node) throws IOException {
+    return new LocalRing(options.folder()).supervisor().isPresent()
+        && !new NodeProcess(options.node(node)).held();
+  }
+
+  static void restart(RingFolder.NodeFolder node) throws IOException {
+    NodeProcess process = new NodeProcess(node);
+    process.alive().ifPresent(ProcessHandle::destroy);
+    process.release();
   }
 
   /** Adds a card, or replaces the one of the same machine. */

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.member;
 
 import com.typesafe.config.ConfigUtil;
+import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.coordinator.shared.Database;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -65,12 +66,19 @@ final class NodeSettings {
       description = "File whose first line is that user's password.")
   private @Nullable Path password;
 
+  @Option(
+      names = "--held-keys",
+      paramLabel = "HOST:PORT",
+      description = "For an agents' node: hold people's keys, and serve their cards here.")
+  private String heldKeys = "";
+
   /** Returns true if an option for a node of this role was given. */
   boolean isFor(Role role) {
     return switch (role) {
       case SATELLITE -> !operators.isEmpty();
       case HEARTBEAT -> !targets.isEmpty();
       case COORDINATOR -> !url.isEmpty();
+      case AGENTS -> !heldKeys.isEmpty();
       default -> false;
     };
   }
@@ -93,6 +101,9 @@ final class NodeSettings {
     }
     if (!operators.isEmpty()) {
       SatelliteOperators unused = new SatelliteOperators(operators, needed);
+    }
+    if (!heldKeys.isEmpty()) {
+      JoinRequest.endpoint(heldKeys);
     }
     targets.forEach(
         (device, address) -> {
@@ -152,6 +163,8 @@ final class NodeSettings {
               .map(ConfigUtil::quoteString)
               .collect(Collectors.joining(", ", "[", "]")));
       config.set("satellite.operators-needed", Integer.toString(needed));
+    } else if (role == Role.AGENTS) {
+      putHeldKeys(config, Endpoint.parse(heldKeys));
     } else if (role == Role.HEARTBEAT) {
       putTargets(config, targets);
     } else {
@@ -162,6 +175,15 @@ final class NodeSettings {
           "coordinator.database",
           "{ url = %s, user = %s, password-file = keys/database.password }"
               .formatted(ConfigUtil.quoteString(url), ConfigUtil.quoteString(user)));
+    }
+  }
+
+  static void putHeldKeys(ConfigFile config, Endpoint listen) {
+    String at = "{ " + ConfigFile.fields(listen) + " }";
+    if (config.has("held-keys")) {
+      config.set("held-keys.listen", at);
+    } else {
+      config.set("held-keys", "{ listen = %s, folder = %s }".formatted(at, HeldFolder.NAME));
     }
   }
 

@@ -4,6 +4,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.member.ConfigureCommand;
 import io.countersign.deploy.cli.internal.member.InstallCommand;
+import io.countersign.deploy.cli.internal.member.InviteCommand;
 import io.countersign.deploy.cli.internal.member.MovePassphraseCommand;
 import io.countersign.deploy.cli.internal.member.NewNodeCommand;
 import io.countersign.deploy.cli.internal.notify.NotifyCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Parameters;
       NewNodeCommand.class,
       InstallCommand.class,
       ConfigureCommand.class,
+      InviteCommand.class,
       MovePassphraseCommand.class,
       AcceptRollbackCommand.class,
       NotifyCommand.class

@@ -7,6 +7,7 @@ import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.PublicCard;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.client.internal.HeldLocation;
 import io.countersign.protocol.evidence.Ring;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +53,13 @@ public final class CardOptions {
     return options;
   }
 
+  /** Names the card, unless the user has. */
+  public void defaultTo(String file) {
+    if (!isGiven()) {
+      card = file;
+    }
+  }
+
   public boolean isGiven() {
     return !isNone(card);
   }
@@ -75,7 +83,8 @@ public final class CardOptions {
       throw new CommandFailure(
           ExitCode.LOCAL, "this needs your card: name it with --card FILE or $COUNTERSIGN_CARD");
     }
-    return CardLocation.parse(card);
+    CardLocation plain = CardLocation.parse(card);
+    return plain.file().<CardLocation>flatMap(HeldLocation::in).orElse(plain);
   }
 
   /** Returns the card's file and the PIN file, which no output may replace. */

@@ -123,6 +123,9 @@ final class ApproverChanges {
               false,
               Names.heldBy(ring, device, rights)));
     }
+    if (known.isEmpty()) {
+      place(file, post.machine().isEmpty());
+    }
     if (post.machine().isPresent()) {
       List<MachineRule> rules = PolicyChanges.checked(ring, post.machine().get().rules());
       String enrolment =
@@ -134,6 +137,18 @@ final class ApproverChanges {
           post.title(),
           post.localClass());
     }
+  }
+
+  /** Records the node that holds a new card's keys, or that none does. */
+  private void place(EnrolmentFile file, boolean isPerson) {
+    String node = file.enrolment().heldAt();
+    if (!node.isEmpty()) {
+      Names.party(ring, Role.AGENTS, node);
+      if (!isPerson) {
+        throw Names.mistake("a server-held card is for a person: a machine needs a card file");
+      }
+    }
+    change.policy(policy -> policy.delegations(held -> held.enrolled(file.enrolment())));
   }
 
   private List<String> devices(Post post) {
@@ -255,6 +270,7 @@ final class ApproverChanges {
     }
     requireOwnCard(file);
     Optional<AccessPolicy.Person> person = ring.policy().person(name);
+    place(file, person.isPresent());
     if (person.isPresent()) {
       change.policy(
           policy ->

@@ -30,6 +30,7 @@ record Overview(
    * An approver.
    *
    * @param keys by device
+   * @param heldAt the nodes that hold a person's key
    * @param byRules true for a machine that approves only what its rules allow
    */
   record ApproverRow(
@@ -38,6 +39,7 @@ record Overview(
       String title,
       String localClass,
       String node,
+      List<String> heldAt,
       String expires,
       Map<String, List<String>> keys,
       boolean byRules,
@@ -88,6 +90,7 @@ record Overview(
         person.map(AccessPolicy.Person::title).orElse(""),
         person.map(AccessPolicy.Person::agentClass).orElse(""),
         agent.node(),
+        ring.policy().delegations().nodesOf(name),
         Instant.ofEpochSecond(agent.notAfter()).toString(),
         keys,
         machine.isPresent(),
@@ -177,7 +180,8 @@ record Overview(
                 row.name(),
                 part(", ", row.title()),
                 part(", class ", row.localClass()),
-                part(" on ", row.node()),
+                part(" on ", row.node())
+                    + part(", key held at ", String.join(" and ", row.heldAt())),
                 row.expires()));
     row.keys().forEach((device, keys) -> lines.add("  at " + device + ": " + Names.listed(keys)));
     if (!row.node().isEmpty() && row.rules().isEmpty()) {

@@ -50,6 +50,11 @@ final class PeopleOptions {
                 .map(Path::of)
                 .toList();
     List<EnrolmentFile> enrolments = paths.stream().map(EnrolmentFile::read).toList();
+    if (enrolments.stream().anyMatch(one -> !one.enrolment().heldAt().isEmpty())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "a server-held card belongs to its node's ring: start a new ring with other cards");
+    }
     long names = enrolments.stream().map(EnrolmentFile::name).distinct().count();
     if (names < enrolments.size() || names < RingPlan.QUORUM) {
       throw new CommandFailure(

@@ -92,6 +92,11 @@ public final class FailureHandler
     if (failure instanceof CommandFailure known) {
       return known.exit();
     }
+    if (failure instanceof CardException
+        && failure.getCause() instanceof IOException lost
+        && lost.getCause() instanceof ClientException) {
+      return ExitCode.REMOTE;
+    }
     if (failure instanceof ApiException api) {
       return api.refused() ? ExitCode.REFUSED : ExitCode.REMOTE;
     }

@@ -1,0 +1,83 @@
+package io.countersign.deploy.cli.internal.policy;
+
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.member.HeldKeyNodes;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.protocol.evidence.Delegations;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign admin allow-copy}: lists a further node for a person's held key. */
+@Command(
+    name = "allow-copy",
+    description = {
+      "Let a further node hold a copy of a person's key.",
+      "The person then runs 'countersign card copy'. For a node that is listed already, this"
+          + " records a new --address. See docs/cards.md.",
+      "Example: countersign admin allow-copy ada --to vault-2 --address host2.example.org:7450",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+public final class AllowCopyCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
+
+  @Parameters(paramLabel = "NAME", description = "A person with a server-held card.")
+  private String name = "";
+
+  @Option(names = "--to", required = true, paramLabel = "NODE", description = "An agents' node.")
+  private String node = "";
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST:PORT",
+      description =
+          "The node's held-key service (default: as recorded, or that of a node on this machine).")
+  private Optional<String> address = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      Ring ring = updater.ring();
+      Names.approver(ring, name);
+      Names.party(ring, Role.AGENTS, node);
+      Delegations now = ring.policy().delegations();
+      if (now.nodesOf(name).isEmpty() || now.role(name).isPresent()) {
+        throw Names.refused(name + " has no server-held card, so there is nothing to copy");
+      }
+      List<String> nodes =
+          Stream.concat(now.nodesOf(name).stream(), Stream.of(node)).distinct().toList();
+      Delegations wanted =
+          now.with(new Delegations.Held(name, nodes))
+              .with(new Delegations.Service(node, service(now)));
+      RingChange made = RingChange.of(ring);
+      made.policy(policy -> policy.delegations(before -> wanted));
+      return updater.apply(
+          current -> made, "%s can run 'countersign card copy --to %s'".formatted(name, node));
+    }
+  }
+
+  private String service(Delegations now) throws IOException, InterruptedException {
+    Optional<String> known = address.or(() -> now.address(node));
+    if (known.isPresent()) {
+      return known.get();
+    }
+    HeldKeyNodes here = new HeldKeyNodes(options);
+    if (!here.has(node)) {
+      throw Names.mistake(
+          "add --address HOST:PORT, where the held-key service of " + node + " listens");
+    }
+    return here.serving(node).address();
+  }
+}
