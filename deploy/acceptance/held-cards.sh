@@ -1,0 +1,107 @@
+#!/usr/bin/env bash
+# A server-held card from its creation to its destruction, with a check for each of P1 to P7. It needs gdb. A long check.
+# shellcheck source=deploy/acceptance/lib.sh
+. "$(dirname "$0")/lib.sh"
+cd "$work"
+umask 077
+command -v gcore >/dev/null || fail "gcore is missing: install the package gdb"
+
+# at NAME COMMAND...: runs it as that person, on a machine of their own.
+at() {
+  local who=$1
+  shift
+  COUNTERSIGN_HOME=$work/$who COUNTERSIGN_CARD=$who.card COUNTERSIGN_PIN_FILE=$who.pin COUNTERSIGN_CONNECTION=team.connection "$countersign" "$@"
+}
+# says STATUS PATTERN COMMAND...: the command exits so, and its output has the pattern.
+says() {
+  local status=$1 pattern=$2 got=0
+  shift 2
+  "$@" >said 2>&1 || got=$?
+  { [ "$got" -eq "$status" ] && grep -q -- "$pattern" said; } || fail "exit $got, want $status and '$pattern': $*: $(cat said)"
+}
+# ask COMMAND...: the requester's command must wait for people. Prints the request's id.
+ask() {
+  says 4 '' "$countersign" "$@" --wait 1
+  grep -oE '\b[0-9a-f]{64}\b' said | tail -1
+}
+# approved PERSON COMMAND...: it waits for people, that person and bo approve, and it finishes.
+approved() {
+  local id first=$1
+  shift
+  id=$(ask "$@")
+  for person in "$first" bo; do says 0 '' at "$person" approve "$id" --yes; done
+  says 0 '' "$countersign" "$@" --wait 120
+}
+# uses STATUS PATTERN PIN: one signature of ada's card, which needs no coordinator.
+uses() { says "$1" "$2" at ada card enrol --force --pin-file "$3.pin"; }
+pid() { pgrep -f "java.*$nodes/$1/node.conf" | head -1; }
+listens() { (exec 4<>"/dev/tcp/127.0.0.1/$(sed -n 's/^held-keys.*port = \([0-9]*\).*/\1/p' "$nodes/$1/node.conf")"); }
+start() {
+  says 0 '' "$countersign" node start "$1"
+  until_true 120 listens "$1"
+}
+# random NODE: the random number under which it stores ada's key.
+random() { grep -o '"random":"[^"]*"' "$nodes/$1/held/$serial.key"; }
+
+for person in ada bo cy wrong new; do echo "the PIN of $person" >$person.pin; done
+for person in bo cy; do says 0 '' at $person card new $person; done
+says 0 '' "$countersign" up --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 0 --people bo.enrol,cy.enrol --wait 300
+cp "$COUNTERSIGN_HOME/rings/local/local.connection" team.connection
+approved cy admin add-node vault-1 vault-2 --local --role agents
+
+says 1 'node invite' at ada card new ada --held-at vault-1
+says 0 '' "$countersign" node invite vault-1 ada
+says 0 'held    at vault-1' at ada card new ada --held-at vault-1 --invitation ada.invitation
+serial=$(awk '$1 == "serial" { print $2 }' said)
+says 1 'invitation' at ada card new ada --held-at vault-1 --invitation ada.invitation --card again.card --output again.enrol
+approved cy admin add-agent ada.enrol --device all --accept-enrolments
+say "an invitation gave one card, and the ring enrolled it"
+
+says 3 'admin allow-copy' at ada card copy --to vault-2
+before=$(random vault-1)
+approved ada admin allow-copy ada --to vault-2
+says 0 'person ada, key held at vault-1 and vault-2' "$countersign" admin members
+say "P2: the card approved a record, and so unlocked the admin key"
+[ "$(random vault-1)" != "$before" ] || fail "the random number did not change"
+say "P5: the node wrapped the key again under a fresh random number"
+
+echo "to be refused" >bad
+says 0 '' at ada refuse "$(ask sign bad)" --reason "not this one"
+says 3 'not this one' "$countersign" sign bad --wait 30
+says 0 'held at vault-1, vault-2' at ada card copy --to vault-2
+[ "$(random vault-2)" != "$(random vault-1)" ] || fail "the copies share a random number"
+
+gcore -o core "$(pid vault-1)" >gcore.log 2>&1 || fail "no core: $(tail -3 gcore.log)"
+says 0 'no prime' ring_java io.countersign.deploy.guards.FactorScan ada.enrol ada.card "$nodes"/vault-{1,2} core.*
+rm core.*
+say "P1, P4: the card, both nodes' folders and the idle node's core have $(cat said)"
+
+for left in 4 3 2; do uses 1 "$left tries left" wrong; done
+says 0 '' "$countersign" node kill vault-1
+echo "to be signed" >good
+approved ada sign good
+"$countersign" key public main >main.pem
+openssl dgst -sha256 -verify main.pem -signature good.sig good >/dev/null || fail "the signature"
+say "P7: with the first node down, the copy approved"
+
+says 0 '' "$countersign" node kill vault-2
+uses 2 'cannot be reached' ada
+says 0 '' at ada card pin --new-pin-file new.pin
+start vault-1
+uses 1 '1 try left' wrong
+uses 1 'locked' ada
+uses 2 'card unlock' new
+says 4 'next approver' at bo card unlock ada
+says 2 'at vault-1.*usable' at cy card unlock ada
+uses 0 '' new
+say "P3: the PIN changed with both nodes down; five wrong PINs locked across a restart, and two approvers unlocked"
+
+says 0 '' at ada card pin --pin-file wrong.pin --new-pin-file bo.pin
+uses 0 '' new
+say "P3: a mistyped old PIN did not ruin the card"
+
+says 0 'destroyed at vault-1, vault-2' "$countersign" card destroy ada
+start vault-2
+uses 1 'vault-1: .*destroyed.*vault-2: .*destroyed' new
+says 0 'held key of ada: at vault-2.*destroyed' "$countersign" doctor --all
+say "P6: one command without the card ended both copies"
