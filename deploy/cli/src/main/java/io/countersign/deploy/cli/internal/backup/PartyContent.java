@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.parser.ConfigDocument;
 import com.typesafe.config.parser.ConfigDocumentFactory;
+import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -103,6 +104,12 @@ final class PartyContent {
       for (NodeConfig.CardFiles card : agents.cards()) {
         content.requireInside(card.card());
         content.requireInside(card.pinFile());
+      }
+      // A restored copy of held keys would undo their destruction, and give new PIN tries.
+      content.remove(content.directory.resolve(HeldFolder.NAME));
+      if (agents.heldKeys().isPresent()) {
+        content.remove(agents.heldKeys().get().folder());
+        content.settings.put("held-keys.folder", HeldFolder.NAME);
       }
     }
     return content;

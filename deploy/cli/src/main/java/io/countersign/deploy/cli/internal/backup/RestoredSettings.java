@@ -57,6 +57,7 @@ final class RestoredSettings {
                 + coordinator.database().get().url());
       }
     } else if (node.part() instanceof NodeConfig.AgentsPart agents) {
+      agents.heldKeys().ifPresent(held -> requireInside(held.folder()));
       agents.cards().stream()
           .flatMap(card -> Stream.of(card.card(), card.pinFile()))
           .filter(file -> !file.startsWith(directory))
