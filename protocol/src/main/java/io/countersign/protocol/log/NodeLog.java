@@ -41,6 +41,7 @@ public final class NodeLog implements Closeable {
   private final Optional<Rollback> rollback;
   private final Optional<Restoration> restoration;
   private volatile boolean unsettled;
+  private volatile boolean halted;
   private volatile LogHead head;
   private int segment;
   private long length;
@@ -201,8 +202,14 @@ public final class NodeLog implements Closeable {
    * node must stop acting even if this fails. Thread-safe; blocks on the disk.
    */
   public synchronized void halt(Rollback found) throws LogUnwritable {
+    halted = true;
     memory = null; // A later snapshot would let the next startup skip this entry.
     commit(List.of(found.entry()));
+  }
+
+  /** Returns true once {@link #halt} was called. Thread-safe. */
+  public boolean isHalted() {
+    return halted;
   }
 
   /** Returns the latest restore from a backup before the log was opened, if any. */

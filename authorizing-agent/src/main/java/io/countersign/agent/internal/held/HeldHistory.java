@@ -17,14 +17,11 @@ import java.util.stream.Stream;
  */
 public final class HeldHistory implements LogMemory {
   private final Map<String, KeyState> states = new LinkedHashMap<>();
-  private boolean rolledBack;
 
   @Override
   public synchronized void accept(LogRecord record) {
     KeyState.of(record).ifPresent(state -> states.put(state.serial(), state));
-    rolledBack |= record.kind().equals(Rollback.FOUND);
     if (record.kind().equals(Rollback.ACCEPTED) || record.kind().equals(Restoration.RESTORED)) {
-      rolledBack = false;
       states.replaceAll((serial, state) -> state.isDestroyed() ? state : state.rolledBack(0));
     }
   }
@@ -51,11 +48,6 @@ public final class HeldHistory implements LogMemory {
             .map(first -> Stream.concat(first, HeldHistory.this.records(now).orElseThrow()));
       }
     };
-  }
-
-  /** Returns true if the node has found a rollback that nobody has accepted. */
-  synchronized boolean isRolledBack() {
-    return rolledBack;
   }
 
   synchronized Optional<KeyState> state(String serial) {

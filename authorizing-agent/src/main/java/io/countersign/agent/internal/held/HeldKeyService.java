@@ -117,7 +117,7 @@ public final class HeldKeyService {
   }
 
   private boolean isHalted() {
-    return halted || parts.history().isRolledBack();
+    return halted || parts.log().isHalted();
   }
 
   private static HeldAnswer haltedAnswer() {
