@@ -16,6 +16,9 @@ public record Purposes(List<String> names) {
   /** The purpose of the admin key, {@link RingRecord#SWA}. It is never combined with another. */
   public static final String ADMIN = "admin";
 
+  /** The purpose of a request that opens locked shares. No key lists it. */
+  public static final String UNLOCK = "unlock";
+
   public static final List<String> KNOWN =
       List.of(DOCUMENT, ADMIN, "x509", "crl", "ocsp", "csr", "cms", "jws", "timestamp");
 

@@ -63,7 +63,7 @@ final class QuorumRules {
     List<RingRecord.AgentEntry> wereAble = last.able(name);
     for (String device : roster.devices(key)) {
       int quorum = was.quorum(key, device);
-      if (isNew || quorum != is.quorum(key, device) || Roster.at(device, wereAble) >= quorum) {
+      if (isNew || quorum != is.quorum(key, device) || last.at(device, wereAble) >= quorum) {
         requireQuorum(is, key, device, able);
       }
     }
@@ -75,7 +75,7 @@ final class QuorumRules {
 
   private static void requireQuorum(
       Configuration content, KeyRecord key, String device, List<RingRecord.AgentEntry> able) {
-    long left = Roster.at(device, able);
+    long left = Roster.of(content).at(device, able);
     int need = content.quorum(key, device);
     require(
         left >= need,
@@ -88,7 +88,7 @@ final class QuorumRules {
         Roster.of(content).entitled(RingRecord.SWA).stream()
             .filter(a -> a.node().isEmpty())
             .toList();
-    long left = Roster.at(managed.device(), people);
+    long left = Roster.of(content).at(managed.device(), people);
     require(
         left >= managed.quorum(),
         "the class %s needs %d people at %s who may approve for the key swa, and there are %d"

@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentityVerifier;
+import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -79,6 +80,11 @@ public final class Ring {
       Set<String> keys) {
     public Agent {
       keys = Set.copyOf(keys);
+    }
+
+    /** Returns when the card expires for a request: never, for one that only renews. */
+    public long notAfter(SigningRequest request) {
+      return Renewal.cardEnd(this, request);
     }
 
     /** Verifies an RSASSA-PKCS1-v1_5-SHA256 signature under the card's user key. */

@@ -9,7 +9,7 @@ import java.util.List;
  * admin key and change guard policies. A record that would leave the ring unable to sign another is
  * rejected, because that could never be repaired. The rules for members depend on the version:
  * {@link FixedMembershipRules} before version 3, then {@link MembershipRules}, {@link PolicyRules},
- * {@link CustodyRules} and {@link QuorumRules}.
+ * {@link CustodyRules}, {@link DelegationRules} and {@link QuorumRules}.
  */
 final class RingSuccession {
   private RingSuccession() {}
@@ -62,6 +62,7 @@ final class RingSuccession {
       PolicyRules.check(next);
       MembershipRules.check(before, next);
       CustodyRules.check(before, next);
+      DelegationRules.check(before, next);
       checkUsable(next);
       QuorumRules.check(before, next);
     }
@@ -72,6 +73,7 @@ final class RingSuccession {
     PolicyRules.check(first);
     MembershipRules.checkFirst(first);
     CustodyRules.checkFirst(first);
+    DelegationRules.check(first);
     QuorumRules.checkFirst(first);
   }
 

@@ -7,8 +7,11 @@ import io.countersign.protocol.evidence.internal.Roster;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Lists the ways in which a change widens access to one key. Stored records are judged by it, so
@@ -35,6 +38,7 @@ final class Widening {
     Widening widening = new Widening(before, after, key);
     widening.approvers(content -> Roster.of(content).entitled(key.name()));
     widening.approvers(content -> CustodyEffects.approvers(content, key.name()));
+    widening.delegations();
     widening.requesters();
     widening.quorums();
     widening.settings();
@@ -58,6 +62,40 @@ final class Widening {
             "a new card or right lets %s approve at %s".formatted(agent.name(), agent.device()));
       }
     }
+  }
+
+  /**
+   * A new copy of a held key, and a role's new holder or holder's card, are new ways to approve.
+   */
+  private void delegations() {
+    Delegations was = before.policy().delegations();
+    Delegations is = after.policy().delegations();
+    Stream.concat(
+            Roster.of(after).entitled(key).stream(), CustodyEffects.approvers(after, key).stream())
+        .map(RingRecord.AgentEntry::name)
+        .distinct()
+        .forEach(
+            name -> {
+              for (String node : is.nodesOf(name)) {
+                noteIf(!was.nodesOf(name).contains(node), node + " holds the key of " + name);
+              }
+              Map<String, String> known = holders(before, name);
+              holders(after, name)
+                  .forEach(
+                      (holder, card) ->
+                          noteIf(
+                              !card.equals(known.get(holder)),
+                              "a new card or right lets %s act as %s".formatted(holder, name)));
+            });
+  }
+
+  /** Returns the card of each holder of a role; nothing for another approver. */
+  private static Map<String, String> holders(Configuration content, String approver) {
+    Map<String, String> cards = new TreeMap<>();
+    content.policy().delegations().role(approver).stream()
+        .flatMap(role -> Roster.of(content).holders(role).stream())
+        .forEach(holder -> cards.put(holder.name(), holder.userKey()));
+    return cards;
   }
 
   private static List<String> card(RingRecord.AgentEntry agent) {

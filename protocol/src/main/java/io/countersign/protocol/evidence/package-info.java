@@ -12,6 +12,7 @@
  *       Configuration}; {@link Enrolment}; {@link OwnerConsent}.
  *   <li>Where shares are kept: {@link Custody} lists resharings, unlock modes and copies, {@code
  *       CustodyRules} holds their rules, and {@link KeyEpochs} knows each key's epochs.
+ *   <li>Held keys and roles: {@link Delegations}, with its rules in {@code DelegationRules}.
  *   <li>Content types: {@link ContentKind} and {@link Purposes}.
  *   <li>Encoding: {@link Jws} and {@link Json}.
  * </ul>

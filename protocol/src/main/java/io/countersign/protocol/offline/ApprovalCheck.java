@@ -6,7 +6,9 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
+import io.countersign.protocol.offline.EvidenceReport.OnBehalf;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +17,8 @@ import java.util.Set;
 
 /** Checks that the approvals of a request met a device's {@link Quorum} (I2). */
 final class ApprovalCheck {
-  private static final Set<String> LAPSED = Set.of("approval:revoked", "approval:expired");
+  private static final Set<String> LAPSED =
+      Set.of("approval:revoked", "approval:expired", "delegation:revoked", "delegation:expired");
 
   private final Ring ring;
   private final SignedRequest request;
@@ -57,7 +60,7 @@ final class ApprovalCheck {
             SignedApproval.verified(text, mandate.orElse(request), ring, approving, judged(text));
         String agent = one.approval().agent();
         if (names(valid).contains(agent)) {
-          throw new EvidenceException("approval:twice", agent + " counts once at " + device.name());
+          throw twice(agent, device);
         }
         // A machine's rules may allow some uses of a batch or grant and not others.
         if (quorum.isEntitled(ring.agent(agent, approving.name()).orElseThrow())) {
@@ -70,8 +73,15 @@ final class ApprovalCheck {
         lapsed = Optional.of(e);
       }
     }
-    List<String> names = names(quorum.counting(valid));
+    List<SignedApproval> counting = quorum.counting(valid);
+    List<String> names = names(counting);
     if (names.size() < valid.size() && lapsed.isEmpty()) {
+      for (int i = 1; i < valid.size(); i++) {
+        Optional<String> twice = Quorum.shared(valid.get(i), valid.subList(0, i));
+        if (twice.isPresent()) {
+          throw twice(twice.get(), device);
+        }
+      }
       throw new EvidenceException(
           "approval:chain",
           "the approvals of %s at %s do not form one chain"
@@ -80,9 +90,30 @@ final class ApprovalCheck {
     if (names.size() < quorum.need()) {
       throw lapsed.orElseGet(() -> tooFew(device, names, quorum.need()));
     }
-    return names.stream()
-        .map(name -> new Approver(name, ring.policy().kind(name), approving.name()))
-        .toList();
+    return counting.stream().map(this::approver).toList();
+  }
+
+  private Approver approver(SignedApproval signed) {
+    String name = signed.approval().agent();
+    return new Approver(
+        name,
+        ring.policy().kind(name),
+        signed.approval().device(),
+        signed.acting().map(ApprovalCheck::onBehalf));
+  }
+
+  private static OnBehalf onBehalf(Acting acting) {
+    return acting
+        .certificate()
+        .map(
+            terms ->
+                new OnBehalf(
+                    terms.kind(), acting.names(), terms.id(), terms.until(), acting.text()))
+        .orElseGet(() -> new OnBehalf("role", acting.names(), "", 0, acting.text()));
+  }
+
+  private static EvidenceException twice(String name, Ring.Party device) {
+    return new EvidenceException("approval:twice", name + " counts once at " + device.name());
   }
 
   /**

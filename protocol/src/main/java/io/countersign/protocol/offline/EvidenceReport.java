@@ -22,8 +22,30 @@ public record EvidenceReport(
    *
    * @param device the device that they served: the signing device, or for a local change the device
    *     of the class
+   * @param via present if others approved in this name
    */
-  public record Approver(String name, AgentKind kind, String device) {}
+  public record Approver(String name, AgentKind kind, String device, Optional<OnBehalf> via) {
+    /** Creates an approver who approved in person. */
+    public Approver(String name, AgentKind kind, String device) {
+      this(name, kind, device, Optional.empty());
+    }
+  }
+
+  /**
+   * The people who approved in the name of another person or of a role.
+   *
+   * @param kind {@code substitution}, {@code plain} or {@code role}
+   * @param by the delegates, or the role's holder
+   * @param certificate id of the delegation certificate; empty for a role
+   * @param until the end of that certificate in epoch seconds; 0 for a role
+   * @param text such as {@code ben for ada, until 6 January 2027} or {@code ben as release-desk}
+   */
+  public record OnBehalf(
+      String kind, List<String> by, String certificate, long until, String text) {
+    public OnBehalf {
+      by = List.copyOf(by);
+    }
+  }
 
   /**
    * A batch or grant.

@@ -20,6 +20,7 @@ import io.countersign.protocol.evidence.internal.LocalChange;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.testing.RecordRequests;
+import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
@@ -119,6 +120,37 @@ class PeopleEvidenceTest {
     assertThat(approvers(evidence(this::unchained)))
         .containsExactly(person("ada", "device-1"), person("bo", "device-1"));
     assertThat(approvers(BY_MACHINES)).extracting(Approver::kind).containsOnly(AgentKind.MACHINE);
+  }
+
+  @Test
+  void namesDelegatesAndHoldersAndCountsThemOnce() {
+    TestDelegation acts = new TestDelegation(people, ring);
+    take(acts.addRole(RingChange.of(ring), "release-desk", DEVICES, "bo", "cy"));
+    String plain = acts.plain("ada", "bo", AT.plusSeconds(86_400));
+    Function<String, EvidenceFile> withHolder =
+        holder ->
+            evidence(
+                device ->
+                    List.of(
+                        acts.approve(
+                            "ada", device, REQUEST, "", acts.via("approve", "ada", plain, REQUEST)),
+                        acts.approve(
+                            "release-desk",
+                            device,
+                            REQUEST,
+                            "",
+                            acts.via("approve", "release-desk", "", REQUEST, holder))));
+    EvidenceFile file = withHolder.apply("cy");
+    take(RingChange.of(ring).revoke("bo"));
+
+    assertThat(approvers(file))
+        .extracting(one -> one.via().orElseThrow().text().replaceAll("\\d+ \\w+ \\d{4}", "DAY"))
+        .containsExactly("bo for ada, until DAY", "cy as release-desk");
+    assertThatThrownBy(() -> approvers(withHolder.apply("cy")))
+        .hasMessageContaining("bo is revoked");
+    records.remove(records.size() - 1);
+    assertThatThrownBy(() -> approvers(withHolder.apply("bo")))
+        .hasMessageContaining("bo counts once");
   }
 
   @Test

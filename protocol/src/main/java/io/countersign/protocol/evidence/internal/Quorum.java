@@ -5,12 +5,12 @@ import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
-import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -109,8 +109,9 @@ public record Quorum(
   /**
    * Requires that the people who acted for an approver count for this request.
    *
-   * @throws EvidenceException {@code approval:own}; {@code delegation:locked} for a plain
-   *     delegation where the approver's card must also unlock the share
+   * @throws EvidenceException {@code approval:own}; {@code delegation:key} for a delegate in a
+   *     local change; {@code delegation:locked} for a plain delegation where the approver's card
+   *     must also unlock the share
    */
   public void requireEntitled(Acting acting) {
     for (String name : acting.names()) {
@@ -118,8 +119,13 @@ public record Quorum(
         throw new EvidenceException("approval:own", name + ownRequest());
       }
     }
+    if (local && acting.certificate().isPresent()) {
+      throw new EvidenceException(
+          "delegation:key",
+          "only a device's own people decide a local change, not their delegates");
+    }
     boolean unlocks =
-        UnlockDocument.isRequested(request)
+        request.purpose().equals(Purposes.UNLOCK)
             || ring.policy().custody().unlock(request.key()).equals(Custody.Storage.REQUEST);
     if (unlocks && acting.isPlain()) {
       throw new EvidenceException(
@@ -236,6 +242,20 @@ public record Quorum(
    */
   public List<SignedApproval> counting(
       List<String> approvals, SignedRequest signed, Instant now, Consumer<String> notCounted) {
+    return counting(approvals, signed, now, acting -> {}, notCounted);
+  }
+
+  /**
+   * Does the same for a caller who keeps signed revocations.
+   *
+   * @param unrevoked throws an {@link EvidenceException} for a revoked delegation
+   */
+  public List<SignedApproval> counting(
+      List<String> approvals,
+      SignedRequest signed,
+      Instant now,
+      Consumer<Acting> unrevoked,
+      Consumer<String> notCounted) {
     Ring.Party device = ring.party(approvingDevice).orElseThrow();
     List<SignedApproval> verified = new ArrayList<>();
     for (String text : approvals) {
@@ -244,6 +264,7 @@ public record Quorum(
         if (use.isPresent()) {
           requireEntitled(ring.agent(approval.approval().agent(), approvingDevice).orElseThrow());
         }
+        approval.acting().ifPresent(unrevoked);
         verified.add(approval);
       } catch (EvidenceException e) {
         notCounted.accept(String.valueOf(e.getMessage()));

@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence.internal;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Purposes;
@@ -10,8 +11,11 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SigningRequest;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -87,11 +91,14 @@ public final class Roster {
    */
   public long administeringDevices(long at) {
     KeyRecord swa = content.key(RingRecord.SWA).orElseThrow();
-    List<RingRecord.AgentEntry> valid =
-        entitled(RingRecord.SWA).stream().filter(agent -> agent.notAfter() > at).toList();
     return requesters(RingRecord.SWA).stream()
         .map(requester -> nextRecordRequest(requester.name()))
-        .mapToLong(ask -> withQuorum(swa, valid.stream().filter(a -> counts(a, ask)).toList()))
+        .mapToLong(
+            ask -> {
+              Predicate<RingRecord.AgentEntry> counts = a -> a.notAfter() > at && counts(a, ask);
+              return withQuorum(
+                  swa, entitled(RingRecord.SWA).stream().filter(counts).toList(), counts);
+            })
         .max()
         .orElse(0);
   }
@@ -100,17 +107,81 @@ public final class Roster {
   public boolean canConsent(KeyRecord key) {
     Predicate<MachineRule> asAdmin =
         rule -> rule.allowsKey(key.name()) && rule.purposes().contains(Purposes.ADMIN);
-    return withQuorum(key, entitled(key.name()).stream().filter(a -> passes(a, asAdmin)).toList())
+    return withQuorum(
+            key,
+            entitled(key.name()).stream().filter(a -> passes(a, asAdmin)).toList(),
+            holder -> true)
         >= key.threshold();
   }
 
-  /** Counts the registrations at one device. */
-  public static long at(String device, List<RingRecord.AgentEntry> agents) {
-    return agents.stream().filter(agent -> agent.device().equals(device)).count();
+  /** Returns how many of the registrations at one device can count together. */
+  public long at(String device, List<RingRecord.AgentEntry> agents) {
+    return distinct(namesAt(device, agents), holder -> true);
   }
 
-  private long withQuorum(KeyRecord key, List<RingRecord.AgentEntry> agents) {
-    return devices(key).stream().filter(d -> at(d, agents) >= content.quorum(key, d)).count();
+  /**
+   * Returns how many of these approvers can count together at a device. Each role needs an
+   * unrevoked holder who is not counted otherwise.
+   *
+   * @param usable selects the holders who may act
+   */
+  public int distinct(Collection<String> approvers, Predicate<RingRecord.AgentEntry> usable) {
+    Map<String, List<String>> candidates = new HashMap<>();
+    for (String name : approvers) {
+      candidates.put(
+          name,
+          content
+              .policy()
+              .delegations()
+              .role(name)
+              .map(
+                  role ->
+                      holders(role).stream()
+                          .filter(usable)
+                          .map(RingRecord.AgentEntry::name)
+                          .toList())
+              .orElse(List.of(name)));
+    }
+    Map<String, String> actsFor = new HashMap<>();
+    candidates.keySet().forEach(name -> seat(name, candidates, actsFor, new HashSet<>()));
+    return actsFor.size();
+  }
+
+  /** Returns the registrations of a role's unrevoked holders. */
+  public List<RingRecord.AgentEntry> holders(Delegations.Role role) {
+    return content.record().agents().stream()
+        .filter(agent -> !agent.revoked() && role.holders().contains(agent.name()))
+        .toList();
+  }
+
+  /** Finds someone for an approver, moving others if needed: one step of a bipartite matching. */
+  private static boolean seat(
+      String approver,
+      Map<String, List<String>> candidates,
+      Map<String, String> actsFor,
+      Set<String> tried) {
+    for (String one : candidates.getOrDefault(approver, List.of())) {
+      String other = actsFor.get(one);
+      if (tried.add(one) && (other == null || seat(other, candidates, actsFor, tried))) {
+        actsFor.put(one, approver);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static List<String> namesAt(String device, List<RingRecord.AgentEntry> agents) {
+    return agents.stream()
+        .filter(agent -> agent.device().equals(device))
+        .map(RingRecord.AgentEntry::name)
+        .toList();
+  }
+
+  private long withQuorum(
+      KeyRecord key, List<RingRecord.AgentEntry> agents, Predicate<RingRecord.AgentEntry> holders) {
+    return devices(key).stream()
+        .filter(d -> distinct(namesAt(d, agents), holders) >= content.quorum(key, d))
+        .count();
   }
 
   private boolean counts(RingRecord.AgentEntry agent, SigningRequest request) {

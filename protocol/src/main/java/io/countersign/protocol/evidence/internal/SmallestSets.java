@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -52,8 +53,39 @@ public record SmallestSets(
   public static SmallestSets of(Configuration content, String key) {
     return content
         .key(key)
-        .map(record -> of(record.threshold(), quorums(content, record), approvers(content, key)))
+        .map(record -> of(content, record))
         .orElseGet(() -> new SmallestSets(List.of(), List.of(), List.of(), true));
+  }
+
+  /** A held key can be used by its person, and by a node that is corrupt while it is in use. */
+  private static SmallestSets of(Configuration content, KeyRecord key) {
+    Map<String, Integer> quorums = quorums(content, key);
+    List<Approver> approvers = approvers(content, key.name());
+    SmallestSets own = of(key.threshold(), quorums, approvers);
+    List<Approver> hosted = hosted(content, approvers, node -> true);
+    if (hosted.equals(approvers)) {
+      return own;
+    }
+    SmallestSets held = of(key.threshold(), quorums, hosted);
+    return new SmallestSets(
+        own.people,
+        held.nodes,
+        held.mixed.size() < own.mixed.size() ? held.mixed : own.mixed,
+        own.exact && held.exact);
+  }
+
+  /** Assigns each held key to the first of its nodes that matches. */
+  private static List<Approver> hosted(
+      Configuration content, List<Approver> approvers, Predicate<String> node) {
+    return approvers.stream()
+        .map(
+            one ->
+                content.policy().delegations().nodesOf(one.name()).stream()
+                    .filter(node)
+                    .findFirst()
+                    .map(at -> new Approver(one.name(), one.device(), at))
+                    .orElse(one))
+        .toList();
   }
 
   /**
@@ -81,10 +113,19 @@ public record SmallestSets(
         people.holders(), nodes.holders(), mixed, people.exact() && nodes.exact() && any.exact());
   }
 
-  /** Returns a holder who could sign alone, without searching for larger sets. */
+  /**
+   * Returns a holder who could sign alone, without searching for larger sets. A node counts with
+   * its machines and every copy of a held key.
+   */
   public static Optional<String> soleHolder(Configuration content, KeyRecord key) {
-    return new CoverSearch(key.threshold(), quorums(content, key), approvers(content, key.name()))
-        .sole();
+    Map<String, Integer> quorums = quorums(content, key);
+    List<Approver> approvers = approvers(content, key.name());
+    return Stream.concat(
+            Stream.of(approvers),
+            content.policy().delegations().services().stream()
+                .map(service -> hosted(content, approvers, service.node()::equals)))
+        .flatMap(view -> new CoverSearch(key.threshold(), quorums, view).sole().stream())
+        .findFirst();
   }
 
   private static Map<String, Integer> quorums(Configuration content, KeyRecord key) {

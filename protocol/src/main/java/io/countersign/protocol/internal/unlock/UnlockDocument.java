@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Grant;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ReadsUpTo(UnlockDocument.VERSION)
 public record UnlockDocument(int v, String ring, String key, List<String> devices, String order) {
-  public static final String PURPOSE = "unlock";
+  public static final String PURPOSE = Purposes.UNLOCK;
   public static final int VERSION = 1;
 
   private static final String CHECK = "unlock:document";

@@ -5,8 +5,6 @@ import static io.countersign.protocol.evidence.internal.delegation.Checks.requir
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.LocalChange;
-import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate.Delegate;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -90,10 +88,6 @@ public record Acting(
             .formatted(terms.principal(), principal));
     terms.requireStanding(ring);
     terms.requireCovers(ring, request.key());
-    require(
-        LocalChange.declared(ring, request).isEmpty(),
-        "delegation:key",
-        "only a device's own people decide a local change, not their delegates");
     AccessPolicy policy = ring.policy();
     for (Delegate signer : signers) {
       require(
@@ -113,7 +107,7 @@ public record Acting(
     certificate.ifPresent(terms -> terms.requireValidAt(now));
     for (String name : names()) {
       require(
-          now.getEpochSecond() <= Renewal.cardEnd(Checks.human(ring, name), request),
+          now.getEpochSecond() <= Checks.human(ring, name).notAfter(request),
           "delegation:expired",
           "the card of " + name + " has expired");
     }

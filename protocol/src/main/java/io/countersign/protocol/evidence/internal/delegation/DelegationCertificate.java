@@ -11,7 +11,6 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +33,6 @@ import java.util.Set;
  *     the key can enforce it
  * @param nonce 16 bytes in hex
  */
-@ReadsUpTo(DelegationCertificate.VERSION)
 public record DelegationCertificate(
     int v,
     String ring,

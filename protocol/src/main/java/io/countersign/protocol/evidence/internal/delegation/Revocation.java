@@ -8,7 +8,6 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import java.time.Instant;
 
 /**
@@ -21,7 +20,6 @@ import java.time.Instant;
  * @param until the end of that certificate, after which the revocation may be forgotten
  * @param issued epoch seconds
  */
-@ReadsUpTo(Revocation.VERSION)
 public record Revocation(
     int v, String ring, String principal, String certificate, long until, long issued) {
   public static final String TYPE = "countersign-delegation-revocation+jws";

@@ -11,7 +11,6 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import java.time.Instant;
 import java.util.Set;
 
@@ -27,7 +26,6 @@ import java.util.Set;
  * @param digest hash of the document, lower-case hex
  * @param issued epoch seconds
  */
-@ReadsUpTo(Statement.VERSION)
 public record Statement(
     int v,
     String agent,
