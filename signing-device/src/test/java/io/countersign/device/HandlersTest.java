@@ -36,6 +36,7 @@ class HandlersTest {
             DeviceProtocol.HopSigned.class,
             DeviceProtocol.Proved.class,
             DeviceProtocol.Vetoed.class,
+            DeviceProtocol.Revoked.class,
             DeviceProtocol.AskLocks.class, // The unlock desk answers these three.
             DeviceProtocol.Unlock.class,
             DeviceProtocol.Relock.class,

@@ -21,8 +21,11 @@ import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MandateEnd;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -33,6 +36,8 @@ import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import io.countersign.protocol.wire.DeviceProtocol.PrepareUse;
 import io.countersign.protocol.wire.DeviceProtocol.Refused;
+import io.countersign.protocol.wire.DeviceProtocol.Revoke;
+import io.countersign.protocol.wire.DeviceProtocol.Revoked;
 import io.countersign.protocol.wire.DeviceProtocol.Veto;
 import io.countersign.protocol.wire.DeviceProtocol.Vetoed;
 import io.countersign.protocol.wire.DeviceProtocol.Voted;
@@ -350,6 +355,30 @@ class MandateDeviceTest {
     assertRefuses(device, refusal(BATCH, "ada"), Code.EXPIRED, "dissent:veto");
     device.ask(refusal(GRANT, "ada"), Vetoed.class);
     assertRefuses(device, use(GRANT, "a.jar", 0), Code.EXPIRED, "request:vetoed");
+  }
+
+  @Test
+  void aRevokedDelegationEndsItsApprovalOfAGrant() {
+    RingChange change = RingChange.of(ring);
+    List.of("ada", "bo", "cy").forEach(name -> people.add(change, name, List.of(SELF)));
+    people.take(ring, change);
+    TestDelegation acts = new TestDelegation(people, ring);
+    String terms = acts.plain("ada", "bo", Bench.NOW.plusSeconds(600));
+    List<String> approvals =
+        List.of(
+            acts.approve("ada", SELF, GRANT.parent(), "", new Via(terms, List.of())).jws().text(),
+            people.approve(ring, "cy", SELF, GRANT.parent(), "").jws().text());
+    device.ask(use(GRANT, "a.jar", approvals), Voted.class);
+    Octets id = Octets.ofHex(DelegationCertificate.read(terms).id());
+    device.ask(new Revoke(id, acts.revocation(terms)), Revoked.class);
+
+    assertRefuses(
+        device, attempt(GRANT, "a.jar").signPartially(), Code.ATTEMPT_USED, "delegation:revoked");
+    assertRefuses(
+        device,
+        use(GRANT, MAKE.use(GRANT, "b.exe").sign(), 1, approvals),
+        Code.NOT_AUTHORIZED,
+        "quorum");
   }
 
   @Test

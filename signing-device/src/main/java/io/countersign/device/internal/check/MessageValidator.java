@@ -60,6 +60,9 @@ public final class MessageValidator {
     } else if (message instanceof DeviceProtocol.Veto m) {
       length("request id", m.request(), REQUEST_OCTETS);
       require(m.signedRequest() != null && m.dissent() != null, "no signed request or refusal");
+    } else if (message instanceof DeviceProtocol.Revoke m) {
+      length("certificate id", m.certificate(), REQUEST_OCTETS);
+      require(m.revocation() != null, "no revocation");
     }
   }
 

@@ -6,22 +6,40 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Checks that the approvals of a request meet this device's {@link Quorum} (I2). Invalid approvals
  * are ignored, and are listed in the refusal if the quorum is missed.
  */
 public final class QuorumCheck {
+  /** The most characters of approvals that fit in a vote's log entry, beside two requests. */
+  private static final int MAX_LOGGED = LogLimits.BODY_OCTETS - 3 * SignedRequest.MAX_CHARS;
+
   private final Ring ring;
   private final Ring.Party self;
   private final int approvalsMax;
+  private final Consumer<Acting> unrevoked;
 
+  /** Creates a check that knows only the revocations in the configuration record. */
   public QuorumCheck(Ring ring, Ring.Party self, int approvalsMax) {
+    this(ring, self, approvalsMax, acting -> {});
+  }
+
+  /** Returns a check that also applies a test for signed revocations. */
+  public QuorumCheck with(Consumer<Acting> test) {
+    return new QuorumCheck(ring, self, approvalsMax, test);
+  }
+
+  private QuorumCheck(Ring ring, Ring.Party self, int approvalsMax, Consumer<Acting> unrevoked) {
+    this.unrevoked = unrevoked;
     this.ring = ring;
     this.self = self;
     this.approvalsMax = approvalsMax;
@@ -54,11 +72,20 @@ public final class QuorumCheck {
           approvals.size() + " approvals came, at most " + approvalsMax);
     }
     List<String> reasons = new ArrayList<>();
-    List<SignedApproval> counting = quorum.counting(approvals, request, now, reasons::add);
+    List<SignedApproval> counting =
+        quorum.counting(approvals, request, now, unrevoked, reasons::add);
     if (counting.size() < quorum.need()) {
       throw new RefusalException(missing(quorum, counting, reasons));
     }
-    return counting.stream().limit(quorum.need()).map(one -> one.jws().text()).toList();
+    List<String> needed =
+        counting.stream().limit(quorum.need()).map(one -> one.jws().text()).toList();
+    if (needed.stream().mapToInt(String::length).sum() > MAX_LOGGED) {
+      throw new RefusalException(
+          Code.NOT_AUTHORIZED,
+          "approvals",
+          "the approvals are too long for one log entry: more approvers must approve in person");
+    }
+    return needed;
   }
 
   private Refusal missing(Quorum quorum, List<SignedApproval> counting, List<String> reasons) {

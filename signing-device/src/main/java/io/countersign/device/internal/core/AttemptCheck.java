@@ -95,6 +95,7 @@ final class AttemptCheck {
         .grounds()
         .mandate()
         .ifPresent(parent -> ledger.vetoes().requireNotEnded(parent.id()));
+    GroundsCheck.eachActing(attempt.basis().grounds(), ledger::requireUnrevoked);
   }
 
   private static void requireValid(SigningRequest request, Instant now) {

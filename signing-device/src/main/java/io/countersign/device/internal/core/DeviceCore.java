@@ -27,6 +27,7 @@ import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignedOctets;
@@ -68,6 +69,8 @@ import java.util.function.UnaryOperator;
  *   any of these   the device is disarmed     send Refused, guard:disarmed
  *   Veto           a person's valid veto      log it, send Vetoed; also while disarmed. From then
  *                                             on, all of the above is refused for that request
+ *   Revoke         signed by the principal    log it, send Revoked; also while disarmed. From then
+ *                                             on, approvals under that delegation do not count
  *   Probe                                     send a status report
  *   Heads                                     send HeadTold, log other nodes' checkpoints if due;
  *                                             an invalid one counts against the sender
@@ -184,6 +187,9 @@ public final class DeviceCore {
     if (message instanceof DeviceProtocol.Veto veto) {
       return veto(step, from, veto, received.now());
     }
+    if (message instanceof DeviceProtocol.Revoke revoke) {
+      return revoke(step, from, revoke, received.now());
+    }
     if (received.shut().isPresent() && !(message instanceof Probe || message instanceof Heads)) {
       Refusal shut = received.shut().get();
       throw new RefusalException(shut.code(), shut.check(), shut.detail());
@@ -239,11 +245,27 @@ public final class DeviceCore {
     if (vetoes.has(veto.request())) {
       return step.send(from, reply);
     }
-    VetoCheck.Checked checked = VetoCheck.check(veto, ring, now);
+    VetoCheck.Checked checked =
+        VetoCheck.check(veto, ring, step.state().ledger()::requireUnrevoked, now);
     String person = checked.by();
     vetoes.requireRoom(person);
     return step.act(new DeviceEvent.Vetoed(checked.request(), person, veto.dissent()))
         .send(from, reply);
+  }
+
+  /**
+   * Logs a revocation once, unless the delegation has ended. The reply waits for the entry (I7).
+   */
+  private Step revoke(Step step, String from, DeviceProtocol.Revoke revoke, Instant now) {
+    DeviceProtocol reply = new DeviceProtocol.Revoked(revoke.certificate(), self.name());
+    Revocation revocation = VetoCheck.check(revoke, ring, now);
+    AttemptLedger ledger = step.state().ledger();
+    if (ledger.vetoes().has(Vetoes.of(revocation).request())
+        || revocation.until() <= ledger.forgottenUntil()) {
+      return step.send(from, reply);
+    }
+    ledger.vetoes().requireRoom(revocation.principal());
+    return step.act(new DeviceEvent.Revoked(revocation, revoke.revocation())).send(from, reply);
   }
 
   /** Votes for an attempt if the request, the plan and the quorum pass all checks. */
@@ -260,11 +282,12 @@ public final class DeviceCore {
     }
     // Check the quorum first: parsing a configuration record is expensive, and this one may be
     // forged.
+    QuorumCheck count = quorum.with(step.state().ledger()::requireUnrevoked);
     List<String> approvals =
         slot.isPresent()
-            ? quorum.requireOfMandate(
+            ? count.requireOfMandate(
                 slot.get().mandate(), checked.request(), prepare.approvals(), now)
-            : quorum.require(checked.request(), prepare.approvals(), now);
+            : count.require(checked.request(), prepare.approvals(), now);
     long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
     SigningRequest request = checked.request().request();
     slot.ifPresent(one -> step.state().ledger().requireSlot(one, request));

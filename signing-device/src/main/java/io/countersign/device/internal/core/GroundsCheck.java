@@ -8,8 +8,10 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.internal.RequesterRights;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
+import java.util.function.Consumer;
 
 /**
  * Judges the {@link Grounds} of a vote again before a share is used. A vote does not preserve a
@@ -29,7 +31,7 @@ final class GroundsCheck {
    *
    * @throws RefusalException {@code request:revoked}, {@code request:rights}, {@code
    *     approval:revoked}, {@code approval:agent}, {@code approval:card}, those of {@link
-   *     Quorum#requireEntitled}, {@code quorum:changed}
+   *     Quorum#requireEntitled}, those of {@link Acting#requireAllowed}, {@code quorum:changed}
    */
   void requireAllowed(Grounds grounds, SigningRequest asked) {
     requireRequester(grounds, asked);
@@ -39,6 +41,12 @@ final class GroundsCheck {
             .map(parent -> Quorum.ofUse(ring, parent.request(), asked, self))
             .orElseGet(() -> Quorum.of(ring, asked, self));
     grounds.approvers().forEach(approver -> requireApprover(approver, quorum));
+    eachActing(
+        grounds,
+        acting -> {
+          acting.requireAllowed(ring, quorum.request());
+          quorum.requireEntitled(acting);
+        });
     if (grounds.approvers().size() < quorum.need()) {
       throw outdated(
           "quorum:changed",
@@ -89,11 +97,12 @@ final class GroundsCheck {
   }
 
   /**
-   * Requires that no approval or card has expired.
+   * Requires that no approval, delegation or card has expired.
    *
-   * @throws RefusalException {@code approval:expired}
+   * @throws RefusalException {@code approval:expired}, {@code delegation:expired}
    */
   void requireUnexpired(Grounds grounds, SigningRequest asked, Instant now) {
+    eachActing(grounds, acting -> acting.requireValidAt(ring, asked, now));
     long until = grounds.until();
     for (Grounds.Approver approver : grounds.approvers()) {
       long cardEnd =
@@ -106,6 +115,15 @@ final class GroundsCheck {
       throw outdated(
           "approval:expired",
           "the approvals of this vote expired at " + Instant.ofEpochSecond(until));
+    }
+  }
+
+  /** Runs a check on each delegation and role behind a vote. */
+  static void eachActing(Grounds grounds, Consumer<Acting> check) {
+    try {
+      grounds.acting().forEach(check);
+    } catch (EvidenceException e) {
+      throw outdated(e.check(), RefusalException.of(e).detail());
     }
   }
 

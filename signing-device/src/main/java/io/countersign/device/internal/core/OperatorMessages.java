@@ -22,6 +22,11 @@ public final class OperatorMessages {
       return new Effect.Note(
           true, "request " + vetoed.request() + ": vetoed by " + vetoed.person());
     }
+    if (record instanceof DeviceEvent.Revoked revoked) {
+      return new Effect.Note(
+          false,
+          "delegation " + revoked.request() + ": revoked by " + revoked.revocation().principal());
+    }
     if (record instanceof Act act) {
       return new Effect.Note(
           false, "request " + act.request() + " attempt " + act.attempt() + ": " + what(act));

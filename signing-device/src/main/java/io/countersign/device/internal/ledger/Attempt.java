@@ -83,7 +83,9 @@ public record Attempt(
     if (act instanceof DeviceEvent.Proved proved) {
       return new Attempt(basis, released, place, hop, Optional.of(proved.proof()));
     }
-    if (act instanceof DeviceEvent.Voted || act instanceof DeviceEvent.Vetoed) {
+    if (act instanceof DeviceEvent.Voted
+        || act instanceof DeviceEvent.Vetoed
+        || act instanceof DeviceEvent.Revoked) {
       return this;
     }
     throw new IllegalStateException("no handler for " + act.getClass().getName());

@@ -4,8 +4,10 @@ import io.countersign.device.internal.check.PrepareChecks;
 import io.countersign.device.internal.ledger.DeviceEvent.Act;
 import io.countersign.device.internal.ledger.DeviceEvent.Voted;
 import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Refusal.Code;
@@ -176,6 +178,9 @@ public final class AttemptLedger {
       return with(
           new Vetoes.Veto(vetoed.request(), vetoed.person(), vetoed.signed().request().notAfter()));
     }
+    if (act instanceof DeviceEvent.Revoked revoked) {
+      return with(Vetoes.of(revoked.revocation()));
+    }
     if (act instanceof Voted voted) {
       OpenRequest open =
           request(voted.request())
@@ -285,6 +290,27 @@ public final class AttemptLedger {
     }
     if (slot.isOfGrant()) {
       grants.require(slot, use);
+    }
+  }
+
+  /**
+   * Checks that no revocation of a delegation is in the log.
+   *
+   * @throws EvidenceException {@code delegation:revoked}; {@code delegation:expired} if the clock
+   *     went back to a time whose revocations are forgotten
+   */
+  public void requireUnrevoked(Acting acting) {
+    if (acting.certificate().filter(vetoes::revokes).isPresent()) {
+      throw new EvidenceException(
+          "delegation:revoked", acting.principal() + " revoked this delegation");
+    }
+    if (acting.until() <= forgottenUntil) {
+      throw new EvidenceException(
+          "delegation:expired",
+          "the delegation of "
+              + acting.principal()
+              + " ended at "
+              + Instant.ofEpochSecond(acting.until()));
     }
   }
 

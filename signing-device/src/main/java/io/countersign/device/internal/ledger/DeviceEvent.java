@@ -1,6 +1,7 @@
 package io.countersign.device.internal.ledger;
 
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol.Hop;
@@ -125,6 +126,24 @@ public sealed interface DeviceEvent {
     @Override
     public Octets request() {
       return signed.id();
+    }
+
+    @Override
+    public int attempt() {
+      return 0;
+    }
+  }
+
+  /**
+   * The acceptance of a principal's revocation. It takes the certificate's id in place of a
+   * request's.
+   *
+   * @param text the signed revocation, kept as evidence
+   */
+  record Revoked(Revocation revocation, String text) implements Act {
+    @Override
+    public Octets request() {
+      return Octets.ofHex(revocation.certificate());
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
@@ -34,12 +36,18 @@ public record Grounds(
    * The signer of one approval.
    *
    * @param device the device that the approval names
-   * @param serial serial of the card that signed it
+   * @param serial serial of the card that signed it, or that signed its delegation
+   * @param acting the delegates or the role's holder who gave it
    */
-  public record Approver(String name, String device, String serial) {}
+  public record Approver(String name, String device, String serial, Optional<Acting> acting) {}
 
   /** The request of a batch or grant, without its signature, and the slot that was voted for. */
   public record Parent(Octets id, SigningRequest request, int slot) {}
+
+  /** Returns the delegations and roles behind the approvals. */
+  public List<Acting> acting() {
+    return approvers.stream().flatMap(one -> one.acting().stream()).toList();
+  }
 
   /** Returns the slot that the vote's header covers. */
   public OptionalInt grantSlot() {
@@ -69,9 +77,16 @@ public record Grounds(
   }
 
   private static Approver approver(SignedApproval signed) {
+    Optional<Acting> acting = signed.acting();
+    String serial =
+        acting
+            .flatMap(Acting::certificate)
+            .map(DelegationCertificate::card)
+            .orElse(signed.jws().keyId());
     return new Approver(
         signed.approval().agent().intern(),
         signed.approval().device().intern(),
-        signed.jws().keyId().intern());
+        serial.intern(),
+        acting);
   }
 }

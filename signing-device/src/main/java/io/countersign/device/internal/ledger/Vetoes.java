@@ -1,6 +1,9 @@
 package io.countersign.device.internal.ledger;
 
 import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
+import io.countersign.protocol.evidence.internal.delegation.Revocation;
+import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
@@ -8,8 +11,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The vetoed requests that have not expired. No veto is dropped to make room: at a limit, the
- * device refuses new ones (I8). Immutable.
+ * The vetoed requests that have not expired. A revoked delegation is kept as its principal's veto
+ * of the certificate. No veto is dropped to make room: at a limit, the device refuses new ones
+ * (I8). Immutable.
  */
 public final class Vetoes {
   /** The most vetoes that a device remembers. */
@@ -30,6 +34,28 @@ public final class Vetoes {
    * @param notAfter the end of the request's validity, in epoch seconds
    */
   public record Veto(Octets request, String person, long notAfter) {}
+
+  /**
+   * Returns the entry for a revocation. Its id covers the principal and the end, so that nobody can
+   * revoke another person's certificate, or have a revocation forgotten early.
+   */
+  public static Veto of(Revocation revocation) {
+    return revocation(revocation.certificate(), revocation.principal(), revocation.until());
+  }
+
+  private static Veto revocation(String certificate, String principal, long until) {
+    Enc id =
+        new Enc()
+            .text("countersign/revoked-delegation")
+            .text(certificate)
+            .text(principal)
+            .text(Long.toString(until));
+    return new Veto(id.toOctets().sha256(), principal, until);
+  }
+
+  boolean revokes(DelegationCertificate terms) {
+    return has(revocation(terms.id(), terms.principal(), terms.until()).request());
+  }
 
   private Vetoes(IdMap<Veto> byRequest) {
     this.byRequest = byRequest;
@@ -92,7 +118,7 @@ public final class Vetoes {
     long own = all().stream().filter(veto -> veto.person().equals(person)).count();
     if (own >= MAX_PER_PERSON || byRequest.size() >= MAX) {
       String detail =
-          "this device remembers %d vetoes, %d of them by %s; its limits are %d and %d until requests expire"
+          "this device remembers %d vetoes and revocations, %d of them by %s; its limits are %d and %d until they expire"
               .formatted(byRequest.size(), own, person, MAX, MAX_PER_PERSON);
       throw new RefusalException(
           new Refusal(Code.BUSY, "quota:vetoes", detail, 0, 0, RETRY_MILLIS));

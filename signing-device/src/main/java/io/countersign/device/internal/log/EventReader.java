@@ -1,5 +1,6 @@
 package io.countersign.device.internal.log;
 
+import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.device.internal.ledger.DeviceEvent.Act;
 import io.countersign.device.internal.ledger.DeviceEvent.HopAnswered;
 import io.countersign.device.internal.ledger.DeviceEvent.HopStarted;
@@ -14,6 +15,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -76,6 +78,10 @@ public final class EventReader {
   }
 
   private static Act act(LogRecord record) {
+    if (record.kind().equals(EventWriter.REVOCATION)) {
+      String text = record.text(EventWriter.REVOCATION);
+      return new DeviceEvent.Revoked(Revocation.read(text), text);
+    }
     Octets request = Octets.ofHex(record.request().orElse(""));
     if (record.kind().equals(EventWriter.VETO)) {
       return new Vetoed(signed(record, request), record.text("agent"), record.text("dissent"));

@@ -33,6 +33,7 @@ import java.util.Map;
  *   hop-answer  attempt device y proof signature
  *   proof       attempt proof
  *   veto        agent signed dissent
+ *   revocation  agent certificate revocation
  * </pre>
  *
  * The notices are {@code device-started}, {@code refused}, {@code bad-message}, {@code
@@ -48,6 +49,7 @@ public final class EventWriter {
   static final String HOP_ANSWER = "hop-answer";
   public static final String PROOF = "proof";
   static final String VETO = "veto";
+  static final String REVOCATION = "revocation";
   static final String STARTED = "device-started";
   public static final String REFUSED = "refused";
   public static final String BAD_MESSAGE = "bad-message";
@@ -72,6 +74,17 @@ public final class EventWriter {
               vetoed.signed().jws().text(),
               "dissent",
               vetoed.dissent()));
+    }
+    if (record instanceof DeviceEvent.Revoked revoked) {
+      return LogEntry.of(
+          REVOCATION,
+          Map.of(
+              "agent",
+              revoked.revocation().principal(),
+              "certificate",
+              revoked.revocation().certificate(),
+              REVOCATION,
+              revoked.text()));
     }
     if (record instanceof Act act) {
       return actEntry(act);

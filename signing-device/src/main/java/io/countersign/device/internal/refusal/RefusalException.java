@@ -43,6 +43,12 @@ public final class RefusalException extends RuntimeException {
           "dissent:expired",
           "dissent:clock",
           "dissent:veto",
+          "delegation:card",
+          "delegation:early",
+          "delegation:expired",
+          "delegation:holder",
+          "delegation:key",
+          "delegation:revoked",
           "ring-record:sequence",
           LimitRule.TIME_CHECK,
           ProposedRecord.DATE);
