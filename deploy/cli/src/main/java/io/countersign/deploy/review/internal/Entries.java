@@ -40,7 +40,8 @@ final class Entries {
           "class",
           "resharing",
           "copy",
-          "restoration");
+          "restoration",
+          "revocation of delegation");
 
   private final Map<String, Map<String, Map<String, String>>> kinds = new LinkedHashMap<>();
 

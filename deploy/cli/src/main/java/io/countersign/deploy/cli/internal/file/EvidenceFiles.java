@@ -139,8 +139,12 @@ public final class EvidenceFiles {
         .formatted(
             device,
             served.equals(device) ? "there" : "as a local change at " + served,
-            approvers.stream()
-                .map(one -> one.name() + " (" + one.kind().label() + ")")
-                .collect(Collectors.joining(", ")));
+            approvers.stream().map(EvidenceFiles::label).collect(Collectors.joining(", ")));
+  }
+
+  private static String label(EvidenceReport.Approver one) {
+    return one.via()
+        .map(via -> via.text() + " (" + via.kind() + ")")
+        .orElse(one.name() + " (" + one.kind().label() + ")");
   }
 }

@@ -43,15 +43,23 @@ public record EvidenceView(
    *
    * @param kind {@code person} or {@code machine}
    * @param device the device that the approver served
+   * @param via the delegates or the role's holder who approved in this name; absent if none
    */
-  public record Approval(String agent, String kind, String device) {}
+  public record Approval(
+      String agent,
+      String kind,
+      String device,
+      @JsonInclude(JsonInclude.Include.NON_NULL) EvidenceReport.@Nullable OnBehalf via) {}
 
   private static Device device(EvidenceReport report, Findings.Device device) {
     return new Device(
         device.name(),
         device.approved(),
         report.approversOf(device).stream()
-            .map(one -> new Approval(one.name(), one.kind().label(), one.device()))
+            .map(
+                one ->
+                    new Approval(
+                        one.name(), one.kind().label(), one.device(), one.via().orElse(null)))
             .toList());
   }
 
