@@ -62,6 +62,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,9 @@ class HeldKeyTest {
   private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
   private static final PinHash CHEAP = new PinHash(64, 1, 1, Octets.of(new byte[16]));
   private static final String PIN = "135790";
+
+  /** The first card and its file at the node, reused because generating keys is slow. */
+  private static Map.@Nullable Entry<SmallCard, StoredKey> created;
 
   private final Ring ring = MADE.freshRing();
   private final TestPeople people = new TestPeople(MADE);
@@ -87,8 +91,14 @@ class HeldKeyTest {
   void createCard() throws IOException {
     node = start(0);
     second = start(1);
-    String code = node.folder.invite("ada", Instant.now().plusSeconds(600));
-    stored.set(create("ada", code));
+    if (created == null) {
+      stored.set(create("ada", node.folder.invite("ada", Instant.now().plusSeconds(600))));
+      created = Map.entry(stored.get(), file());
+    } else {
+      stored.set(created.getKey());
+      node.service().audit(new KeyState(KeyState.CREATED, "ada", serial(), 1, 0, "").entry());
+      node.folder.write(created.getValue());
+    }
   }
 
   @AfterEach
