@@ -14,6 +14,8 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.combine.CombineRunner;
 import io.countersign.coordinator.internal.custody.CustodyInput;
+import io.countersign.coordinator.internal.delegation.DelegationStore;
+import io.countersign.coordinator.internal.delegation.LatestBook;
 import io.countersign.coordinator.internal.entity.FairLimiter;
 import io.countersign.coordinator.internal.entity.IdSearch;
 import io.countersign.coordinator.internal.entity.InboundRouter;
@@ -54,12 +56,13 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The guardian (top-level) actor of a coordinator. It runs one actor per request ({@link
  * RequestActors}) and resumes the unfinished ones when it starts to serve (I6). Its other children
  * are {@link SecureChannel} for network traffic, {@link HealthMonitor}, {@link ConfigDistributor},
- * {@link CustodyActor}, {@link AuditWriter} and {@link TokenStore}.
+ * {@link CustodyActor}, {@link AuditWriter}, {@link TokenStore} and {@link DelegationStore}.
  *
  * <p>If the audit log cannot be written, pending actions are dropped and the coordinator halts: see
  * {@link HaltedCoordinator} (I7).
@@ -68,6 +71,8 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private static final String COMBINING = "countersign.coordinator.combining-dispatcher";
   private static final long INBOUND_BYTES_MAX = 16L * 1024 * 1024;
   private static final int INBOUND_ENVELOPES_MAX = 8192;
+  private static final CoordinatorCommand.Busy UNREAD =
+      new CoordinatorCommand.Busy("the delegations are being read", Replies.RETRY_AFTER);
 
   /** Marker for all messages that the guardian receives. */
   sealed interface Message permits CoordinatorCommand, InternalMessage {}
@@ -92,6 +97,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final RequestActors<Message> requests;
   private final MandateRouter<Message> mandates;
   private final IdSearch search;
+  private @Nullable ActorRef<DelegationStore.Message> delegations;
   private boolean recovered;
 
   private Coordinator(
@@ -191,6 +197,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             counters,
             new QueuedListener(listener),
             vetoes,
+            new LatestBook(),
             fromRequests);
     this.requests =
         new RequestActors<>(
@@ -253,6 +260,8 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.Cancel.class, requests::onCancel)
         .onMessage(CoordinatorCommand.FindIds.class, this::onFindIds)
         .onMessage(CoordinatorCommand.AskTokens.class, this::onAskTokens)
+        .onMessage(CoordinatorCommand.ChangeDelegation.class, this::onChangeDelegation)
+        .onMessage(InternalMessage.FromDelegations.class, m -> onDelegationNotice(m.notice()))
         .onMessage(CoordinatorCommand.GetStatus.class, this::onStatus)
         .onMessage(CoordinatorCommand.GetCustody.class, this::onGetCustody)
         .onMessage(CoordinatorCommand.Refused.class, this::onRefused)
@@ -281,6 +290,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.GetFormatVersions.class, this::onGetFormatVersions)
         .onMessage(CoordinatorCommand.GetTally.class, this::onGetTally)
         .onMessage(CoordinatorCommand.GetLocks.class, this::onGetLocks)
+        .onMessage(CoordinatorCommand.GetDelegations.class, this::onGetDelegations)
         .onMessage(CoordinatorCommand.Rehearse.class, this::onRehearse)
         .onMessage(CoordinatorCommand.RehearseCard.class, this::onRehearseCard)
         .onMessage(
@@ -324,8 +334,37 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
                 .messageAdapter(
                     TokenStore.LogFailed.class, m -> new InternalMessage.LogLost(m.cause())));
     tokens.open(getContext().spawn(TokenStore.create(book), "tokens"));
+    var notices =
+        getContext()
+            .messageAdapter(DelegationStore.Notice.class, InternalMessage.FromDelegations::new);
+    var storeParts =
+        new DelegationStore.Parts(ring, parts.clock(), log, parts.delegations(), notices);
+    delegations = getContext().spawn(DelegationStore.create(storeParts), "delegations");
     requests.recover(directory);
     reportRecovery();
+  }
+
+  private Behavior<Message> onGetDelegations(CoordinatorCommand.GetDelegations message) {
+    LatestBook book = parts.delegations();
+    message.replyTo().tell(book.isRead() ? new CoordinatorCommand.Delegated(book.get()) : UNREAD);
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> onChangeDelegation(CoordinatorCommand.ChangeDelegation message) {
+    if (delegations == null) {
+      message.replyTo().tell(UNREAD);
+    } else {
+      delegations.tell(new DelegationStore.Change(message));
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> onDelegationNotice(DelegationStore.Notice notice) {
+    if (notice.logFailure().isPresent()) {
+      return halt(notice.logFailure().get(), List.of());
+    }
+    parts.vetoes().tell(new VetoForwarder.Revocations(parts.delegations().get()));
+    return requests.wakeAll();
   }
 
   /** Lets resharing begin once this coordinator serves and has read its journal. */
@@ -410,7 +449,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   private Behavior<Message> onListForAgent(CoordinatorCommand.ListForAgent message) {
     List<RequestView> visible =
-        mandates.withoutOpenUses(index.inbox(message.agent(), ring, Replies.LISTED_MAX));
+        mandates.withoutOpenUses(index.inbox(parts.sightOf(message.agent()), Replies.LISTED_MAX));
     message.replyTo().tell(new CoordinatorCommand.RequestList(visible));
     return Behaviors.same();
   }

@@ -1,6 +1,7 @@
 package io.countersign.coordinator;
 
 import akka.actor.typed.ActorRef;
+import io.countersign.coordinator.internal.delegation.DelegationBook;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -105,7 +106,7 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
 
   /**
    * Looks up a request for an approver. Yields {@link NotFound} unless they may approve for its
-   * key.
+   * key, in person or for somebody else.
    *
    * @param agent the caller, authenticated by their card
    * @param waitFor how long to wait for the request to end; zero for its current state
@@ -116,8 +117,10 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
   /**
    * Asks for the approvals that count at an approver's devices. The reply is {@link Chains}, or
    * {@link NotFound} as for {@link ShowToAgent}.
+   *
+   * @param inPerson true to leave out a delegate's approval that the approver's own would replace
    */
-  record ShowChains(Octets id, String agent, ActorRef<Reply> replyTo)
+  record ShowChains(Octets id, String agent, boolean inPerson, ActorRef<Reply> replyTo)
       implements CoordinatorCommand {}
 
   /**
@@ -177,6 +180,21 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
   record RehearseCard(String agent, Optional<Answer> answer, ActorRef<List<Question>> replyTo)
       implements CoordinatorCommand {}
 
+  /** Asks for the registered delegations. The reply is {@link Delegated}. */
+  record GetDelegations(ActorRef<Reply> replyTo) implements CoordinatorCommand {}
+
+  /**
+   * Registers or revokes a delegation. The reply is {@link Delegated} or {@link NotTaken}.
+   *
+   * @param agent the caller, authenticated by their card
+   * @param evidence the certificate or revocation as compact JWS, not yet verified
+   */
+  record ChangeDelegation(String agent, boolean revokes, String evidence, ActorRef<Reply> replyTo)
+      implements CoordinatorCommand {}
+
+  /** The registered delegations. The type is internal. */
+  record Delegated(DelegationBook book) implements Reply {}
+
   /** Asks for the metrics counted since this coordinator started. */
   record GetTally(ActorRef<CountsView> replyTo) implements CoordinatorCommand {}
 
@@ -186,7 +204,7 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
   /**
    * An approver's own decision on a request.
    *
-   * @param agent the caller, authenticated by their card
+   * @param agent the caller, authenticated by their card, or the one for whom the caller acts
    * @param type {@code typ} of the evidence: an approval or a dissent
    * @param evidence compact JWS, not yet verified
    */

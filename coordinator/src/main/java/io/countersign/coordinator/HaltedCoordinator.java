@@ -80,6 +80,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(CoordinatorCommand.GetCustody.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.FindIds.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.AskTokens.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.ChangeDelegation.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.TakeRecord.class, m -> refuse(m.replyTo()))
         .onMessage(InternalMessage.LogLost.class, m -> onLogLost(m.cause()))
         .onMessage(InternalMessage.FromRequest.class, m -> onRequestNotice(m.notice()))
@@ -95,6 +96,9 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
                 m.notice() instanceof CustodyActor.LogFailed failed
                     ? onLogLost(failed.cause())
                     : this)
+        .onMessage(
+            InternalMessage.FromDelegations.class,
+            m -> m.notice().logFailure().map(this::onLogLost).orElse(this))
         .onMessageEquals(InternalMessage.Retry.DUE, this::onTry)
         .onMessageEquals(InternalMessage.Retry.SUCCEEDED, this::onOver)
         // Nobody waits for a reply to these, and acting on them would need the audit log.

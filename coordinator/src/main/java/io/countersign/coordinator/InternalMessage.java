@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.internal.delegation.DelegationStore;
 import io.countersign.coordinator.internal.entity.RequestActors;
 import io.countersign.coordinator.internal.entity.RequestNotice;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
@@ -22,6 +23,9 @@ sealed interface InternalMessage extends Coordinator.Message {
 
   /** A request or failure of the resharing actor. */
   record FromCustody(CustodyActor.Notice notice) implements InternalMessage {}
+
+  /** A change of the delegations, or a failure to log one. */
+  record FromDelegations(DelegationStore.Notice notice) implements InternalMessage {}
 
   /** A timer or termination message of the request actors. */
   record Supervision(RequestActors.Signal signal) implements InternalMessage {}

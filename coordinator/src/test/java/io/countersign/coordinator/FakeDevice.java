@@ -95,6 +95,9 @@ public final class FakeDevice {
     if (message instanceof DeviceProtocol.Veto m) {
       return new DeviceProtocol.Vetoed(m.request(), name);
     }
+    if (message instanceof DeviceProtocol.Revoke m) {
+      return new DeviceProtocol.Revoked(m.certificate(), name);
+    }
     if (message instanceof DeviceProtocol.Prepare m) {
       return voted(m, OptionalInt.empty());
     }

@@ -1,6 +1,7 @@
 package io.countersign.coordinator;
 
 import io.countersign.coordinator.internal.custody.CustodyEffect;
+import io.countersign.coordinator.internal.delegation.DelegationStore;
 import io.countersign.coordinator.internal.entity.RequestNotice;
 import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
@@ -29,6 +30,7 @@ class GuardianHandlersTest {
             CoordinatorCommand.GetFormatVersions.class,
             CoordinatorCommand.GetTally.class,
             CoordinatorCommand.GetLocks.class,
+            CoordinatorCommand.GetDelegations.class,
             CoordinatorCommand.Rehearse.class,
             CoordinatorCommand.RehearseCard.class,
             CoordinatorCommand.ListRequests.class,
@@ -55,5 +57,6 @@ class GuardianHandlersTest {
     Handlers.in(CustodyActor.class, "createReceive").assertCover(CustodyActor.Message.class);
     Handlers.in(CustodyActor.class, "carryOut").assertCover(CustodyEffect.class);
     Handlers.in(TokenStore.class, "commandHandler").assertCover(TokenStore.Message.class);
+    Handlers.in(DelegationStore.class, "commandHandler").assertCover(DelegationStore.Message.class);
   }
 }

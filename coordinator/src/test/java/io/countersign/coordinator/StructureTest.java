@@ -16,7 +16,12 @@ import org.junit.jupiter.api.Test;
 class StructureTest {
   private static final String ROOT = "io.countersign.coordinator";
   private static final Set<String> ACTOR_PACKAGES =
-      Set.of(ROOT, ROOT + ".internal.entity", ROOT + ".internal.node", ROOT + ".internal.token");
+      Set.of(
+          ROOT,
+          ROOT + ".internal.entity",
+          ROOT + ".internal.node",
+          ROOT + ".internal.token",
+          ROOT + ".internal.delegation");
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

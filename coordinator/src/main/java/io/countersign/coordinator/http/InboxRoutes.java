@@ -17,10 +17,12 @@ import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
@@ -31,10 +33,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Serves {@code /v1/inbox}, where approvers read and decide requests. Each call is signed by the
- * approver's card. Requests that their device could not sign stay hidden.
+ * approver's card. Requests that their device could not sign stay hidden. With {@code ?for=NAME}, a
+ * delegate or holder calls in the place of a person or role.
  */
 final class InboxRoutes {
   private final HttpSetup setup;
@@ -42,6 +46,19 @@ final class InboxRoutes {
   private final BodyReader bodies;
   private final AgentCalls calls;
   private final CaRoutes authority;
+  private final DelegationRoutes delegations;
+
+  /**
+   * An authenticated caller.
+   *
+   * @param agent the caller, or the person or role for whom they act
+   * @param keys the keys for which they may do so
+   */
+  private record Caller(String card, String agent, Predicate<String> keys) {
+    boolean inPerson() {
+      return card.equals(agent);
+    }
+  }
 
   /**
    * An {@link InboxView} with the approvals and unlock offers at the caller's devices, in a ring of
@@ -61,7 +78,13 @@ final class InboxRoutes {
   record ChallengeView(String coordinator, String challenge) {}
 
   InboxRoutes(
-      HttpSetup setup, Asker asker, BodyReader bodies, AgentCalls calls, CaRoutes authority) {
+      HttpSetup setup,
+      Asker asker,
+      BodyReader bodies,
+      AgentCalls calls,
+      CaRoutes authority,
+      DelegationRoutes delegations) {
+    this.delegations = delegations;
     this.authority = authority;
     this.setup = setup;
     this.asker = asker;
@@ -78,50 +101,72 @@ final class InboxRoutes {
    */
   Route routes(HttpRequest request, Optional<String> card) {
     return concat(
-        pathEnd(() -> onGet(() -> list(reader(request)))),
+        pathEnd(() -> read(request, this::list)),
         pathPrefix(
             segment(),
             id ->
-                id.equals("rehearsal")
-                    ? pathEnd(() -> new RehearsalRoutes(asker, bodies, calls).ofCard(request, card))
-                    : oneRequest(request, card, id)));
+                switch (id) {
+                  case "rehearsal" ->
+                      pathEnd(
+                          () -> new RehearsalRoutes(asker, bodies, calls).ofCard(request, card));
+                  case "delegations" -> delegations.ofCard(request, card);
+                  default -> oneRequest(request, card, id);
+                }));
   }
 
   private Route oneRequest(HttpRequest request, Optional<String> card, String id) {
     return concat(
-        pathEnd(() -> onGet(() -> show(id, reader(request), Routes.waitOf(request, setup)))),
-        path("content", () -> onGet(() -> content(id, reader(request)))),
-        path("crl", () -> onGet(() -> newestCrl(id, reader(request)))),
+        pathEnd(() -> read(request, caller -> show(id, caller, Routes.waitOf(request, setup)))),
+        path("content", () -> read(request, caller -> content(id, caller))),
+        path("crl", () -> read(request, caller -> newestCrl(id, caller))),
         path("approval", () -> onPost(() -> readDecision(request, card, id, Approval.TYPE))),
         path("dissent", () -> onPost(() -> readDecision(request, card, id, Dissent.TYPE))));
   }
 
-  /** Authenticates a GET. A malformed {@code wait} is rejected before the call's nonce is spent. */
-  private String reader(HttpRequest request) {
-    Duration unused = Routes.waitOf(request, setup);
-    return calls.caller(request, Optional.empty());
+  private Route read(HttpRequest request, Function<Caller, CompletionStage<HttpResponse>> answer) {
+    return onGet(() -> caller(request, Optional.empty()).thenCompose(answer));
   }
 
-  private CompletionStage<HttpResponse> list(String agent) {
+  /** Authenticates a call. Malformed parameters are rejected before its nonce is spent. */
+  private CompletionStage<Caller> caller(HttpRequest request, Optional<String> evidence) {
+    Duration unused = Routes.waitOf(request, setup);
+    Optional<String> principal = request.getUri().query().get("for");
+    if (!principal.map(Name::isValid).orElse(true)) {
+      throw Problem.badRequest("for must be the name of a person or role");
+    }
+    String card = calls.caller(request, evidence);
+    String agent = principal.orElse(card);
+    if (agent.equals(card)) {
+      return CompletableFuture.completedFuture(new Caller(card, card, key -> true));
+    }
+    return delegations
+        .authority(card, agent)
+        .thenApply(
+            given ->
+                new Caller(
+                    card, agent, key -> given.principals(key, setup.ring()).contains(agent)));
+  }
+
+  private CompletionStage<HttpResponse> list(Caller caller) {
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.RequestList> replyTo) ->
-                new CoordinatorCommand.ListForAgent(agent, replyTo))
-        .thenApply(list -> list.requests().stream().filter(view -> maySee(agent, view)).toList())
+                new CoordinatorCommand.ListForAgent(caller.agent(), replyTo))
+        .thenApply(list -> list.requests().stream().filter(view -> maySee(caller, view)).toList())
         .thenApply(visible -> Routes.ok(new RequestRoutes.RequestsBody(visible)));
   }
 
-  private CompletionStage<HttpResponse> show(String id, String agent, Duration waitFor) {
-    return found(id, agent, waitFor).thenCompose(found -> shown(found, agent));
+  private CompletionStage<HttpResponse> show(String id, Caller caller, Duration waitFor) {
+    return found(id, caller, waitFor).thenCompose(found -> shown(found, caller));
   }
 
-  private CompletionStage<HttpResponse> content(String id, String agent) {
-    return found(id, agent, Duration.ZERO).thenApply(InboxRoutes::document);
+  private CompletionStage<HttpResponse> content(String id, Caller caller) {
+    return found(id, caller, Duration.ZERO).thenApply(InboxRoutes::document);
   }
 
   /** Returns the newest CRL of a request's key, with which an approver compares the next one. */
-  private CompletionStage<HttpResponse> newestCrl(String id, String agent) {
-    return found(id, agent, Duration.ZERO)
+  private CompletionStage<HttpResponse> newestCrl(String id, Caller caller) {
+    return found(id, caller, Duration.ZERO)
         .thenCompose(found -> authority.crl(setup.ring().key(found.view().key()).orElseThrow()));
   }
 
@@ -130,46 +175,58 @@ final class InboxRoutes {
     Duration unused = Routes.waitOf(request, setup);
     return bodies
         .read(request, card, EvidenceBody.class)
-        .thenCompose(body -> decide(request, id, type, body.evidence()));
+        .thenCompose(
+            body ->
+                caller(request, Optional.of(body.evidence()))
+                    .thenCompose(caller -> decide(caller, id, type, body.evidence())));
   }
 
   private CompletionStage<HttpResponse> decide(
-      HttpRequest request, String id, String type, String evidence) {
-    String agent = calls.caller(request, Optional.of(evidence));
+      Caller caller, String id, String type, String evidence) {
     return ask(
             id,
-            agent,
+            caller,
             Duration.ZERO,
-            (full, replyTo) -> new CoordinatorCommand.Decide(full, agent, type, evidence, replyTo))
-        .thenCompose(found -> shown(found, agent));
+            (full, to) -> new CoordinatorCommand.Decide(full, caller.agent(), type, evidence, to))
+        .thenCompose(found -> shown(found, caller));
   }
 
   private CompletionStage<CoordinatorCommand.Found> found(
-      String id, String agent, Duration waitFor) {
+      String id, Caller caller, Duration waitFor) {
     return ask(
         id,
-        agent,
+        caller,
         waitFor,
-        (full, replyTo) -> new CoordinatorCommand.ShowToAgent(full, agent, waitFor, replyTo));
+        (full, to) -> new CoordinatorCommand.ShowToAgent(full, caller.agent(), waitFor, to));
   }
 
   private CompletionStage<CoordinatorCommand.Found> ask(
       String id,
-      String agent,
+      Caller caller,
       Duration waitFor,
       BiFunction<Octets, ActorRef<CoordinatorCommand.Reply>, CoordinatorCommand> message) {
     return RequestIds.resolve(
             asker,
             id,
-            view -> maySee(agent, view),
-            (full, to) -> new CoordinatorCommand.ShowToAgent(full, agent, Duration.ZERO, to))
-        .thenCompose(full -> requireValidCard(agent, full))
+            view -> maySee(caller, view),
+            (full, to) ->
+                new CoordinatorCommand.ShowToAgent(full, caller.agent(), Duration.ZERO, to))
+        .thenCompose(full -> requireAllowed(caller, full))
         .thenCompose(full -> ask(full, waitFor, replyTo -> message.apply(full, replyTo)));
   }
 
-  /** Returns false if the card has expired and the request is not a renewal. */
-  private boolean maySee(String agent, RequestView view) {
-    return Renewal.isDeclared(view.key(), view.name()) || !isExpired(agent);
+  /** Returns false outside a delegation, or if the card has expired and it is not a renewal. */
+  private boolean maySee(Caller caller, RequestView view) {
+    return isDelegated(caller, view)
+        && (Renewal.isDeclared(view.key(), view.name()) || !isExpired(caller.card()));
+  }
+
+  /** Returns false unless the principal may approve for the key in person, and has delegated it. */
+  private boolean isDelegated(Caller caller, RequestView view) {
+    return caller.inPerson()
+        || (caller.keys().test(view.key())
+            && ResolvedRequest.concerns(
+                caller.agent(), view.key(), view.requester(), setup.ring()));
   }
 
   private boolean isExpired(String agent) {
@@ -177,25 +234,34 @@ final class InboxRoutes {
         > setup.ring().agent(agent).orElseThrow().notAfter();
   }
 
-  /** Rejects an expired card before the call runs, so that a refused decision changes nothing. */
-  private CompletionStage<Octets> requireValidCard(String agent, Octets id) {
-    if (!isExpired(agent)) {
+  /** Applies {@link #maySee} before the call runs, so that a refused decision changes nothing. */
+  private CompletionStage<Octets> requireAllowed(Caller caller, Octets id) {
+    if (caller.inPerson() && !isExpired(caller.card())) {
       return CompletableFuture.completedFuture(id);
     }
     return ask(
             id,
             Duration.ZERO,
-            to -> new CoordinatorCommand.ShowToAgent(id, agent, Duration.ZERO, to))
+            to -> new CoordinatorCommand.ShowToAgent(id, caller.agent(), Duration.ZERO, to))
         .thenApply(
             found -> {
-              if (!maySee(agent, found.view())) {
-                String why =
-                    "the card of %s has expired and counts only for a renewal: run 'countersign admin renew --all'"
-                        .formatted(agent);
-                throw Problem.refused(new EvidenceException("call:expired", why), Optional.of(id));
+              if (!maySee(caller, found.view())) {
+                throw Problem.refused(objection(caller, found.view()), Optional.of(id));
               }
               return id;
             });
+  }
+
+  private EvidenceException objection(Caller caller, RequestView view) {
+    return isDelegated(caller, view)
+        ? new EvidenceException(
+            "call:expired",
+            "the card of %s has expired and counts only for a renewal: run 'countersign admin renew --all'"
+                .formatted(caller.card()))
+        : new EvidenceException(
+            "delegation:none",
+            "%s may not act for %s with the key of this request"
+                .formatted(caller.card(), caller.agent()));
   }
 
   private CompletionStage<CoordinatorCommand.Found> ask(
@@ -211,7 +277,7 @@ final class InboxRoutes {
                     : CompletableFuture.completedFuture(RequestRoutes.found(reply)));
   }
 
-  private CompletionStage<HttpResponse> shown(CoordinatorCommand.Found found, String agent) {
+  private CompletionStage<HttpResponse> shown(CoordinatorCommand.Found found, Caller caller) {
     InboxView view =
         new InboxView(found.view(), found.request().jws().text(), found.content().isPresent());
     if (setup.ring().formatVersion() < AccessPolicy.RECORD_VERSION) {
@@ -220,7 +286,8 @@ final class InboxRoutes {
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.Reply> to) ->
-                new CoordinatorCommand.ShowChains(found.request().id(), agent, to))
+                new CoordinatorCommand.ShowChains(
+                    found.request().id(), caller.agent(), caller.inPerson(), to))
         .thenApply(
             reply ->
                 reply instanceof CoordinatorCommand.Chains chains

@@ -96,6 +96,7 @@ final class Routes {
   private final RequestRoutes requests;
   private final InboxRoutes inbox;
   private final RehearsalRoutes rehearsal;
+  private final DelegationRoutes delegations;
   private final TokenRoutes tokens;
   private final CaRoutes authority;
   private final AgentCalls calls;
@@ -114,7 +115,8 @@ final class Routes {
     this.requests = new RequestRoutes(setup, asker, bodies, evidence);
     this.calls = new AgentCalls(setup, System::nanoTime);
     this.authority = new CaRoutes(CaService.get(system), ring, bodies);
-    this.inbox = new InboxRoutes(setup, asker, bodies, calls, authority);
+    this.delegations = new DelegationRoutes(setup, asker, bodies, calls);
+    this.inbox = new InboxRoutes(setup, asker, bodies, calls, authority, delegations);
     this.rehearsal = new RehearsalRoutes(asker, bodies, calls);
     this.tokens = new TokenRoutes(setup, asker, bodies);
   }
@@ -214,6 +216,7 @@ final class Routes {
                     () ->
                         ask(requester).thenApply(status -> ok(PolicyDetails.json(status, ring))))),
         path("rehearsal", () -> rehearsal.ofRequester(request, requester)),
+        path("delegations", delegations::ofRequester),
         path("custody", () -> onGet(this::custody)),
         path("metrics", () -> onGet(() -> metrics(requester))),
         path("health", () -> onGet(() -> health(requester))),

@@ -41,6 +41,7 @@ final class TokenRoutes {
           "requests",
           "keys",
           "locks",
+          "delegations",
           "certificates",
           "records",
           "formats",

@@ -18,6 +18,8 @@ import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.internal.rehearsal.CardProof;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.testing.TestCrls;
+import io.countersign.protocol.testing.TestDelegation;
+import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -30,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -147,6 +150,26 @@ class ApiDescriptionTest {
     calls.put(
         "importChain",
         () -> api.send("/v1/keys/main/chain", api.send("/v1/keys/main/chain", "", "").body(), ""));
+    TestPeople people = new TestPeople(RING);
+    TestDelegation delegation = new TestDelegation(people, RING.ring());
+    Supplier<String> certificate =
+        () -> delegation.plain("ada", "bo", Instant.ofEpochSecond(request.request().notAfter()));
+    calls.put(
+        "delegate",
+        () -> {
+          people.take(RING.ring(), people.handOver(RING.ring(), "ada", "bo", "cy"));
+          return api.call(people, "ada", "/v1/inbox/delegations", certificate.get());
+        });
+    calls.put("ownDelegations", () -> api.call(people, "bo", "/v1/inbox/delegations", ""));
+    calls.put(
+        "revokeDelegation",
+        () ->
+            api.call(
+                people,
+                "ada",
+                "/v1/inbox/delegations/revocation",
+                delegation.revocation(certificate.get())));
+    calls.put("delegations", () -> api.send("/v1/delegations", "", ""));
 
     Map<String, Operation> operations = operations();
     assertThat(calls.keySet()).containsExactlyInAnyOrderElementsOf(operations.keySet());

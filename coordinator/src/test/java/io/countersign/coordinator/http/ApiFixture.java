@@ -19,6 +19,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -63,9 +64,17 @@ final class ApiFixture {
    * @param persons agents' nodes whose approvers decide manually
    */
   ApiFixture(TestRing made, byte[] document, Path folder, String... persons) throws Exception {
+    this(made, document, folder, message -> {}, persons);
+  }
+
+  /** Starts with a watcher, as for {@link #watch}. */
+  ApiFixture(
+      TestRing made, byte[] document, Path folder, Consumer<WireMessage> watcher, String... persons)
+      throws Exception {
     this.made = made;
     this.document = document.clone();
     this.net = new FakeNet(made);
+    net.watch(watcher);
     for (String node : persons) {
       net.decideThemselves(node);
     }
@@ -187,6 +196,13 @@ final class ApiFixture {
         made.cardSigner(agent),
         target,
         evidence);
+  }
+
+  /** A call with a person's card. */
+  HttpResponse<String> call(TestPeople people, String name, String target, String evidence)
+      throws Exception {
+    String serial = made.ring().agent(name).orElseThrow().serial();
+    return call(terminal, name, serial, people.signer(name), target, evidence);
   }
 
   /** Shows each message to a device or agents' node. */

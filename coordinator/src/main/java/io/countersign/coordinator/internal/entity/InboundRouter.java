@@ -51,6 +51,8 @@ public record InboundRouter(
       onHead(from, told.head());
     } else if (message instanceof DeviceProtocol.Vetoed vetoed) {
       vetoes.tell(new VetoForwarder.Answered(vetoed.request(), from));
+    } else if (message instanceof DeviceProtocol.Revoked revoked) {
+      vetoes.tell(new VetoForwarder.Answered(revoked.certificate(), from));
     } else if (message instanceof DeviceProtocol.Reshare reply) {
       monitor.tell(new HealthMonitor.Heard(from));
       custody.tell(new CustodyActor.Take(new CustodyInput.FromDevice(from, reply)));
@@ -106,13 +108,13 @@ public record InboundRouter(
     auditWriter.tell(new AuditWriter.HeadReported(from, head));
   }
 
-  /** Ends the resending of a veto, unless the device may accept it later. */
+  /** Ends the resending of a veto or revocation, unless the device may accept it later. */
   private void onVetoRefused(String device, DeviceProtocol.Refused refused) {
     Refusal.Code code = refused.refusal().code();
     boolean isVeto = refused.request().length() > 0; // Resharing messages name no request.
     if (isVeto && code != Refusal.Code.BUSY && code != Refusal.Code.NOT_READY) {
       log.warn(
-          "{} rejects the veto of request {}: {}",
+          "{} rejects the veto or revocation of {}: {}",
           device,
           refused.request(),
           refused.refusal().check());

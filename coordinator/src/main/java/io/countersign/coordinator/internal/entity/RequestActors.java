@@ -114,7 +114,10 @@ public final class RequestActors<M> {
 
   public Behavior<M> onShowToAgent(CoordinatorCommand.ShowToAgent message) {
     Predicate<ResolvedRequest> visible =
-        resolved -> resolved.concerns(message.agent(), parts.core().ring());
+        resolved ->
+            parts
+                .sightOf(message.agent())
+                .test(resolved.key().name(), resolved.request().requester());
     var show = new RequestCommand.Show(visible, message.waitFor(), message.replyTo());
     return toRequest(message.id(), show, message.replyTo());
   }

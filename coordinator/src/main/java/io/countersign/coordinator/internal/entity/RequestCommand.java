@@ -55,6 +55,9 @@ sealed interface RequestCommand {
   /** Sent to itself after an open request was recovered from the journal. */
   record Begin() implements RequestCommand {}
 
+  /** The delegations, on which this request's approvals depend, were read from the journal. */
+  record DelegationsRead() implements RequestCommand {}
+
   /** The CA database has granted or refused a reservation of the {@link CaGate}. */
   record CaChecked(Object reservation, Optional<EvidenceException> refusal)
       implements RequestCommand {}

@@ -62,6 +62,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private final List<ActorRef<CoordinatorCommand.Reply>> submitting = new ArrayList<>();
   private @Nullable Unrecorded unrecorded;
   private long recordings;
+  private boolean awaitsDelegations;
 
   /** Acceptance time on the monotonic clock; set when this actor first persists an event. */
   private @Nullable Instant acceptedAt;
@@ -117,6 +118,10 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   public CommandHandler<RequestCommand, RequestEvent, RequestState> commandHandler() {
     var handlers = newCommandHandlerBuilder();
     handlers
+        .forState(stored -> awaitsDelegations)
+        .onCommand(RequestCommand.DelegationsRead.class, this::onDelegationsRead)
+        .onAnyCommand(message -> Effect().stash());
+    handlers
         .forState(stored -> unrecorded != null)
         .onCommand(RequestCommand.Recorded.class, this::onRecorded)
         .onCommand(RequestCommand.LogLost.class, this::onLogLost)
@@ -143,6 +148,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
             (s, m) -> take(s, new RequestInput.Computed(m.attempt(), m.outcome())))
         .onCommand(RequestCommand.Begin.class, (s, m) -> take(s, new RequestInput.Resumed()))
         .onCommand(RequestCommand.Wake.class, (s, m) -> take(s, new RequestInput.Tick()))
+        .onCommand(RequestCommand.DelegationsRead.class, message -> Effect().none())
         .onCommand(RequestCommand.Retire.class, this::onRetire);
     return handlers.build();
   }
@@ -157,6 +163,23 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     steps.forget();
     unrecorded = null;
     shown.forget();
+    awaitsDelegations = !parts.delegations().isRead() && stored.hasDelegatedApproval();
+    if (awaitsDelegations) {
+      context.pipeToSelf(
+          parts.delegations().whenRead(), (read, failure) -> new RequestCommand.DelegationsRead());
+    } else {
+      resume(stored);
+    }
+  }
+
+  private Effect<RequestEvent, RequestState> onDelegationsRead(
+      RequestState stored, RequestCommand.DelegationsRead message) {
+    awaitsDelegations = false;
+    resume(stored);
+    return Effect().none().thenUnstashAll();
+  }
+
+  private void resume(RequestState stored) {
     if (stored.isOpen()) {
       context.getSelf().tell(new RequestCommand.Begin());
     } else {
@@ -227,7 +250,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .tell(
             visible
                 ? new CoordinatorCommand.Chains(
-                    steps.quorumView(current(stored)).chainsOf(asked.agent()),
+                    steps.quorumView(current(stored)).chainsOf(asked.agent(), asked.inPerson()),
                     steps.quorumView(stored).offersFor(asked.agent()))
                 : new CoordinatorCommand.NotFound(id));
     return Effect().none();

@@ -4,9 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorLimits;
 import io.countersign.coordinator.RequestDirectory;
 import io.countersign.coordinator.RequestView;
-import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.support.Replies;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -24,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -308,10 +307,11 @@ public final class RequestIndex {
    * Returns up to {@code max} requests that concern an approver, newest first. If there are more,
    * the longest-waiting are kept, since they could expire unseen. Requesters and keys take turns,
    * so that a flood from one hides no other.
+   *
+   * @param sight as from {@link RequestServices#sightOf}
    */
-  public List<RequestView> inbox(String agent, Ring ring, int max) {
-    Predicate<RequestView> concerns =
-        view -> ResolvedRequest.concerns(agent, view.key(), view.requester(), ring);
+  public List<RequestView> inbox(BiPredicate<String, String> sight, int max) {
+    Predicate<RequestView> concerns = view -> sight.test(view.key(), view.requester());
     Map<List<String>, Integer> taken = new HashMap<>();
     Map<Integer, List<RequestView>> turns = new TreeMap<>();
     for (RequestView view :

@@ -4,7 +4,10 @@ import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.ReleasedEvidence;
 import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.internal.combine.CombineRunner;
+import io.countersign.coordinator.internal.delegation.Authority;
+import io.countersign.coordinator.internal.delegation.LatestBook;
 import io.countersign.coordinator.internal.event.EvidenceWriter;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.node.VetoForwarder;
@@ -17,7 +20,9 @@ import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Clock;
 import java.time.InstantSource;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The collaborators that all request actors share.
@@ -45,7 +50,17 @@ public record RequestServices(
     Counters counters,
     ApprovalListener listener,
     ActorRef<VetoForwarder.Message> vetoes,
+    LatestBook delegations,
     ActorRef<RequestNotice> parent) {
+
+  /** Returns a test of a request's key and requester, true if an approver may see the request. */
+  public BiPredicate<String, String> sightOf(String agent) {
+    Ring ring = core.ring().snapshot();
+    Authority authority = Authority.of(agent, delegations.get(), ring, clock.instant());
+    return (key, requester) ->
+        Stream.concat(Stream.of(agent), authority.principals(key, ring).stream())
+            .anyMatch(one -> ResolvedRequest.concerns(one, key, requester, ring));
+  }
 
   /** Verifies a stored signature again before it is released (I4). */
   @FunctionalInterface

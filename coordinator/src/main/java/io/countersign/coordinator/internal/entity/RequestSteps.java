@@ -123,7 +123,8 @@ final class RequestSteps {
         parts.board().latest(),
         parts.slots().holds(request),
         parts.copies().holds(request),
-        parts.board().latencies());
+        parts.board().latencies(),
+        parts.delegations().get());
   }
 
   /**

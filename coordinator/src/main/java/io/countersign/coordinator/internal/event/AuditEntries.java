@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.event;
 
+import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.offline.Release;
@@ -139,12 +141,17 @@ public final class AuditEntries {
 
   private static Map<String, Object> dissented(RequestEvent.Dissented event) {
     Octets evidence = Octets.of(event.evidence().getBytes(StandardCharsets.US_ASCII));
-    return Map.of(
-        "agent", event.agent(),
-        "device", event.device(),
-        "act", event.act(),
-        "reason", event.reason(),
-        "evidence", evidence.sha256().hex());
+    Map<String, Object> fields =
+        Map.of(
+            "agent", event.agent(),
+            "device", event.device(),
+            "act", event.act(),
+            "reason", event.reason(),
+            "evidence", evidence.sha256().hex());
+    return SignedDissent.again(event.evidence())
+        .acting()
+        .map(acting -> With.entry(fields, "by", acting.names()))
+        .orElse(fields);
   }
 
   private static Map<String, Object> planned(

@@ -231,6 +231,13 @@ public record RequestState(
         mandate);
   }
 
+  /** Returns true if a stored approval rests on a delegation certificate. */
+  public boolean hasDelegatedApproval() {
+    return approvals.values().stream()
+        .flatMap(ofDevice -> ofDevice.values().stream())
+        .anyMatch(approval -> !approval.via().certificate().isEmpty());
+  }
+
   /** Returns true for a request that opens locked shares and is never signed. */
   public boolean isUnlock() {
     return request.filter(resolved -> UnlockDocument.isRequested(resolved.request())).isPresent();
@@ -293,17 +300,21 @@ public record RequestState(
     Map<String, SignedApproval> before = approvals.getOrDefault(event.device(), Map.of());
     Map<String, SignedApproval> ofDevice = new TreeMap<>();
     DecisionHistory counted = history;
+    Map<String, String> refusals = declined;
     for (String text : event.approvals()) {
       SignedApproval signed = SignedApproval.again(text);
       String agent = signed.approval().agent();
       SignedApproval earlier = before.get(agent);
       if (earlier == null || !earlier.jws().text().equals(text)) {
         counted = counted.withApproval(agent, event.device());
+        if (history.dissentedByDelegate(agent)) {
+          refusals = With.out(refusals, agent); // Only the principal can approve after that.
+        }
       }
       ofDevice.put(agent, signed);
     }
     return with(
-        With.entry(approvals, event.device(), Map.copyOf(ofDevice)), declined, withdrawn, counted);
+        With.entry(approvals, event.device(), Map.copyOf(ofDevice)), refusals, withdrawn, counted);
   }
 
   private RequestState with(StoredAnswers answers) {

@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.coordinator.CoordinatorSetup;
+import io.countersign.coordinator.internal.delegation.DelegationBook;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.protocol.evidence.Ring;
@@ -18,8 +19,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Sends each veto to the key's devices until they answer. It stores nothing: a vetoed request
- * offers its veto again whenever it is read from the journal.
+ * Sends each veto to the key's devices, and each revocation of a delegation to all devices, until
+ * they answer. It stores nothing: both are offered again whenever they are read from the journal.
  */
 public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message> {
   private static final Duration RESEND = Duration.ofSeconds(2);
@@ -29,12 +30,19 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
   /** A veto is stored, and must reach these devices. */
   public record Forward(DeviceProtocol.Veto veto, List<String> devices) implements Message {}
 
-  /** A device has logged the veto of a request, or will never accept it. */
+  /** The stored delegations, whose revocations must reach all devices. */
+  public record Revocations(DelegationBook book) implements Message {}
+
+  /**
+   * A device has logged the veto of a request or the revocation of a certificate, or will never
+   * accept it.
+   */
   public record Answered(Octets request, String device) implements Message {}
 
   private record Resend() implements Message {}
 
   private final VetoQueue queue = new VetoQueue();
+  private final RevocationQueue revocations = new RevocationQueue();
   private final CoordinatorSetup setup;
   private final HealthBoard board;
   private final ActorRef<SecureChannel.Message> channel;
@@ -65,6 +73,7 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Forward.class, this::onForward)
+        .onMessage(Revocations.class, this::onRevocations)
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Resend.class, m -> send())
         .build();
@@ -81,7 +90,13 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
     return send();
   }
 
+  private Behavior<Message> onRevocations(Revocations message) {
+    revocations.add(message.book(), setup.clock().instant());
+    return send();
+  }
+
   private Behavior<Message> onAnswered(Answered message) {
+    revocations.answered(message.request(), message.device());
     queue.answered(message.request(), message.device());
     return this;
   }
@@ -94,7 +109,8 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
             health.device(device).filter(Health.Device::reachable).isPresent()
                 && !health.isBehind(device, ring.sequence());
     queue.round(ring, setup.clock().instant(), ready).forEach(channel::tell);
-    if (!queue.isEmpty()) {
+    revocations.round(ring, setup.clock().instant(), ready).forEach(channel::tell);
+    if (!queue.isEmpty() || !revocations.isEmpty()) {
       timers.startSingleTimer(new Resend(), RESEND);
     }
     return this;

@@ -19,6 +19,7 @@ import java.util.Set;
  * @param away agents who might approve later
  * @param approved agents whose approvals count
  * @param locked it is not up because only an unlock request opens its share
+ * @param overlap approvers who cannot count because too few people hold their roles
  */
 record Candidate(
     int index,
@@ -34,8 +35,19 @@ record Candidate(
     List<String> open,
     List<String> away,
     Set<String> approved,
-    boolean locked) {
+    boolean locked,
+    Overlap overlap) {
   private static final int STRIKES_UNTIL_UNVIABLE = 3;
+
+  /**
+   * Numbers of approvers who cannot count together with the others.
+   *
+   * @param now among those who could approve now
+   * @param ever among all who have approved or might
+   */
+  record Overlap(int now, int ever) {
+    static final Overlap NONE = new Overlap(0, 0);
+  }
 
   Candidate {
     open = List.copyOf(open);
@@ -57,8 +69,21 @@ record Candidate(
       List<String> open,
       List<String> away) {
     this(
-        index, name, up, late, resting, excluded, load, strikes, have, need, open, away, Set.of(),
-        false);
+        index,
+        name,
+        up,
+        late,
+        resting,
+        excluded,
+        load,
+        strikes,
+        have,
+        need,
+        open,
+        away,
+        Set.of(),
+        false,
+        Overlap.NONE);
   }
 
   boolean quorate() {
@@ -77,12 +102,12 @@ record Candidate(
   /** Returns true if it could sign with the agents that are available now. */
   boolean viable() {
     boolean trusted = !resting || strikes < STRIKES_UNTIL_UNVIABLE;
-    return up && !excluded && trusted && have + open.size() >= need;
+    return up && !excluded && trusted && have + open.size() - overlap.now() >= need;
   }
 
   /** Returns true if it could sign once it and all its agents are back. */
   boolean possible() {
-    return !excluded && have + open.size() + away.size() >= need;
+    return !excluded && have + open.size() + away.size() - overlap.ever() >= need;
   }
 
   /** Returns true if the same people decide both devices and have got equally far. */

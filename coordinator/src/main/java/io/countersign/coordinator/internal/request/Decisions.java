@@ -13,11 +13,14 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.internal.unlock.AddressedAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +43,10 @@ import java.util.stream.Stream;
  * <p>A decision applies to all of a person's devices at once. An approval cannot be withdrawn
  * ({@code dissent:too-late}) once devices have been asked to sign, but a veto ends a request at any
  * time. One that lapsed or lost its place in a chain may be given again, a bounded number of times.
+ *
+ * <p>Delegates and holders decide in the name of a person or role. A person's own decision replaces
+ * their delegate's, and never the reverse. An approval is not stored at a device where one of its
+ * people counts already, so it displaces nobody else's.
  */
 public final class Decisions {
   /** The most approvals of one agent and device that a request's journal takes. */
@@ -77,7 +84,7 @@ public final class Decisions {
    * Validates one decision.
    *
    * @param id the request's id
-   * @param agent the caller, authenticated by their card
+   * @param agent the caller, authenticated by their card, or the one for whom they act
    * @param type {@code typ} of the evidence
    * @param evidence a dissent, or up to one approval and one unlock answer per device, separated by
    *     spaces
@@ -102,6 +109,7 @@ public final class Decisions {
     requireNoUse();
     List<RequestEvent> events = new ArrayList<>();
     Set<String> devices = new HashSet<>();
+    Map<String, EvidenceException> twice = new TreeMap<>();
     List<Ring.Agent> registrations = ring.registrations(agent);
     List<String> words = List.of(evidence.split(" ", 2 * registrations.size()));
     for (String text : words.stream().filter(word -> !AddressedAnswer.isAnswer(word)).toList()) {
@@ -110,13 +118,25 @@ public final class Decisions {
               .orElse(registrations.get(0));
       Ring.Party device = ring.party(at.device()).orElseThrow();
       check(devices.add(device.name()), "approval:twice", "two approvals are for " + device.name());
-      approved(agent, device, text).ifPresent(events::add);
+      SignedApproval signed =
+          SignedApproval.verified(text, stored.resolved().signed(), ring, device, wall);
+      requireOwn("approval:agent", signed.approval().agent(), agent);
+      Optional<EvidenceException> objection = countsTwice(signed);
+      if (objection.isPresent()) {
+        twice.put(device.name(), objection.get());
+      } else {
+        approved(agent, signed).ifPresent(events::add);
+      }
+    }
+    if (!twice.isEmpty() && twice.size() == devices.size()) {
+      throw twice.values().iterator().next();
     }
     Map<String, AddressedAnswer> answers = new TreeMap<>();
     words.stream()
         .filter(AddressedAnswer::isAnswer)
         .map(AddressedAnswer::parse)
         .forEach(answer -> answers.put(answer.device(), answer));
+    answers.keySet().removeAll(twice.keySet());
     for (AddressedAnswer answer : answers.values()) {
       answered(agent, answer, devices.contains(answer.device())).ifPresent(events::add);
     }
@@ -139,17 +159,37 @@ public final class Decisions {
     return event;
   }
 
-  private Optional<RequestEvent> approved(String agent, Ring.Party device, String evidence) {
-    SignedRequest request = stored.resolved().signed();
-    SignedApproval signed = SignedApproval.verified(evidence, request, ring, device, wall);
-    requireOwn("approval:agent", signed.approval().agent(), agent);
-    if (quorumView.approvals(device.name()).containsKey(agent)) {
+  /** Returns the objection if one of an approval's people counts in another's name already. */
+  private Optional<EvidenceException> countsTwice(SignedApproval signed) {
+    String agent = signed.approval().agent();
+    String device = signed.approval().device();
+    for (SignedApproval other : quorumView.approvals(device).values()) {
+      Optional<String> shared = Quorum.shared(signed, List.of(other));
+      if (shared.isPresent() && !other.approval().agent().equals(agent)) {
+        String how = other.acting().map(Acting::text).orElse("in person");
+        return Optional.of(
+            new EvidenceException(
+                "approval:twice",
+                "%s counts at %s already (%s), and nobody counts twice: somebody else must approve, or withdraw that approval first"
+                    .formatted(shared.get(), device, how)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<RequestEvent> approved(String agent, SignedApproval signed) {
+    String device = signed.approval().device();
+    Optional<Acting> acting = signed.acting();
+    acting.ifPresent(this::requireUndecidedInPerson);
+    Map<String, SignedApproval> all = new LinkedHashMap<>(quorumView.approvals(device));
+    if (all.containsKey(agent)
+        && (acting.isPresent() || !quorumView.isReplaceable(agent, device))) {
       return Optional.empty();
     }
     requireNotAhead(signed, wall);
     requireOpen();
     check(
-        !stored.declined().containsKey(agent),
+        !isRefused(agent, acting),
         "approval:refused",
         agent + " refused this request, which is final: a new request is needed");
     check(
@@ -157,11 +197,16 @@ public final class Decisions {
         "approval:withdrawn",
         agent + " withdrew this approval: approve again to give a new one");
     requireUsable(signed);
-    List<String> all = new ArrayList<>();
-    quorumView.approvals(device.name()).values().forEach(given -> all.add(given.jws().text()));
-    all.add(evidence);
+    all.put(agent, signed);
     return Optional.of(
-        new RequestEvent.ApprovalsGathered(device.name(), all, wall.getEpochSecond()));
+        new RequestEvent.ApprovalsGathered(
+            device, Quorums.texts(all.values()), wall.getEpochSecond()));
+  }
+
+  /** Returns true if a refusal binds those who decide now. A delegate's does not bind the agent. */
+  private boolean isRefused(String agent, Optional<Acting> acting) {
+    return stored.declined().containsKey(agent)
+        && (acting.isPresent() || !stored.history().dissentedByDelegate(agent));
   }
 
   private void requireUsable(SignedApproval signed) {
@@ -172,7 +217,7 @@ public final class Decisions {
         "approval:expired",
         "it ends too soon to reach the devices: approve with a longer validity");
     check(
-        quorumView.extendsChain(signed),
+        quorumView.extendsChain(signed) || takesSameLink(signed),
         "approval:chain",
         "the approvals at " + device + " have changed since you saw them: approve again");
     check(
@@ -188,26 +233,53 @@ public final class Decisions {
         "the devices are signing this request: approve again if it stays open");
   }
 
+  private boolean takesSameLink(SignedApproval signed) {
+    SignedApproval replaced =
+        quorumView.approvals(signed.approval().device()).get(signed.approval().agent());
+    return replaced != null && replaced.after().equals(signed.after());
+  }
+
   private boolean isLateVeto(String agent, String evidence) {
     if (!stored.isEndedEarly(wall)) {
       return false;
     }
+    return verified(agent, evidence).vetoes(stored.resolved().request(), ring);
+  }
+
+  private SignedDissent verified(String agent, String evidence) {
     SignedDissent signed = SignedDissent.verified(evidence, stored.resolved().signed(), ring, wall);
     requireOwn("dissent:agent", signed.dissent().agent(), agent);
-    return signed.vetoes(stored.resolved().request(), ring);
+    if (signed.acting().isPresent()) {
+      requireUndecidedInPerson(signed.acting().get());
+      check(
+          ring.registrations(agent).stream()
+              .flatMap(at -> Stream.ofNullable(quorumView.valid(at.device()).get(agent)))
+              .allMatch(given -> given.acting().isPresent()),
+          "delegation:overridden",
+          agent + " approved in person, which a delegate cannot undo");
+    }
+    return signed;
+  }
+
+  /** Requires that a delegation is not revoked, and its principal has not dissented in person. */
+  private void requireUndecidedInPerson(Acting acting) {
+    acting.certificate().ifPresent(quorumView.delegations()::requireHonoured);
+    check(
+        !stored.history().dissentedInPerson(acting.principal()),
+        "delegation:overridden",
+        acting.principal() + " has decided on this request in person, so delegates no longer can");
   }
 
   private List<RequestEvent> dissented(String agent, String evidence) {
-    SignedDissent signed = SignedDissent.verified(evidence, stored.resolved().signed(), ring, wall);
+    SignedDissent signed = verified(agent, evidence);
     Dissent dissent = signed.dissent();
-    requireOwn("dissent:agent", dissent.agent(), agent);
     boolean refuses = dissent.act().equals(Dissent.REFUSE);
     if (stored.isOpen() && signed.vetoes(stored.resolved().request(), ring)) {
       RequestEvent.Dissented veto = event(dissent, 0, evidence);
       return List.of(veto, RequestState.vetoedBy(veto));
     }
     requireNoUse();
-    if (refuses && stored.declined().containsKey(agent)) {
+    if (refuses && isRefused(agent, signed.acting())) {
       return List.of();
     }
     requireOpen();

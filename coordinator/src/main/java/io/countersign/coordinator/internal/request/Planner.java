@@ -183,9 +183,10 @@ final class Planner {
     }
     List<String> agents = new ArrayList<>(c.open());
     agents.addAll(c.away());
-    if (agents.size() < missing) {
+    int able = Math.max(0, agents.size() - c.overlap().ever());
+    if (able < missing) {
       return Optional.of(
-          missing + " more at " + c.name() + ", where only " + agents.size() + " can still agree");
+          missing + " more at " + c.name() + ", where only " + able + " can still agree");
     }
     if (agents.size() == missing) {
       return Optional.of(String.join(", ", agents));

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.request;
 
+import io.countersign.coordinator.internal.delegation.DelegationBook;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.protocol.evidence.AgentKind;
@@ -11,12 +12,14 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,7 @@ public final class QuorumView {
   private final StepContext context;
   private final Map<String, Map<String, SignedApproval>> approvals;
   private final Map<String, Quorum> quorums;
+  private final IdentityHashMap<SignedApproval, Optional<Acting>> actings = new IdentityHashMap<>();
   private final Map<String, ShareAccess> accesses = new HashMap<>();
   private @Nullable List<String> devices;
   private @Nullable Planner planner;
@@ -227,12 +231,73 @@ public final class QuorumView {
   private Map<String, SignedApproval> counting(String device) {
     Quorum quorum = quorum(device);
     Map<String, SignedApproval> valid = valid(quorum.approvingDevice());
-    if (!quorum.chained()) {
+    if (!quorum.chained() && valid.values().stream().allMatch(one -> acting(one).isEmpty())) {
       return valid;
     }
     Map<String, SignedApproval> chain = new LinkedHashMap<>();
     quorum.counting(valid.values()).forEach(link -> chain.put(link.approval().agent(), link));
     return Collections.unmodifiableMap(chain);
+  }
+
+  /** Returns those who gave an approval in another's name. Nobody acts for a machine. */
+  Optional<Acting> acting(SignedApproval signed) {
+    return isPerson(signed.approval().agent())
+        ? actings.computeIfAbsent(signed, SignedApproval::acting)
+        : Optional.empty();
+  }
+
+  DelegationBook delegations() {
+    return context.delegations();
+  }
+
+  private StandIns standIns(String device) {
+    return new StandIns(quorum(device), context.delegations(), context.wallClock());
+  }
+
+  /** Returns the approvers, delegates and holders who count at a device. */
+  private Set<String> counted(String device) {
+    Set<String> names = new TreeSet<>(approvals(device).keySet());
+    approvals(device)
+        .values()
+        .forEach(one -> acting(one).map(Acting::names).ifPresent(names::addAll));
+    return names;
+  }
+
+  /**
+   * Returns true if nobody could give an agent's missing approval at a device without counting
+   * twice there, or for their own request.
+   */
+  boolean isBlocked(String agent, String device) {
+    if (!isPerson(agent) || approvals(device).containsKey(agent)) {
+      return false;
+    }
+    StandIns standIns = standIns(device);
+    return standIns.isRole(agent)
+        ? standIns.holders(agent, counted(device)).isEmpty()
+        : counted(device).contains(agent);
+  }
+
+  /** Returns the ways in which others could now approve for an agent at a device. */
+  List<StandIns.Option> standInsFor(String agent, String device) {
+    return isPerson(agent) && !decided().history().dissentedInPerson(agent) && !isRefused(agent)
+        ? standIns(device).of(agent, counted(device))
+        : List.of();
+  }
+
+  private boolean isRefused(String agent) {
+    return decided().declined().containsKey(agent);
+  }
+
+  /**
+   * Returns true if a delegate gave an agent's approval at a device, and the agent's own can take
+   * its place: no attempt is running, and no later link of a chain depends on it.
+   */
+  boolean isReplaceable(String agent, String device) {
+    SignedApproval given = approvals(device).get(agent);
+    return given != null
+        && acting(given).flatMap(Acting::certificate).isPresent()
+        && !stored.running()
+        && (!quorum(device).chained() || given.link().equals(lastLink(device)));
   }
 
   /** Returns the valid approvals that name a device, including those behind a broken link. */
@@ -286,8 +351,21 @@ public final class QuorumView {
 
   /** Returns the compact JWS of the approvals that count at each of {@link #devicesOf}. */
   public Map<String, List<String>> chainsOf(String agent) {
+    return chainsOf(agent, false);
+  }
+
+  /**
+   * Like {@link #chainsOf(String)}; in person, without approvals that are {@link #isReplaceable}.
+   */
+  public Map<String, List<String>> chainsOf(String agent, boolean inPerson) {
     Map<String, List<String>> chains = new TreeMap<>();
-    devicesOf(agent).forEach(device -> chains.put(device, texts(device)));
+    for (String device : devicesOf(agent)) {
+      Map<String, SignedApproval> shown = new LinkedHashMap<>(approvals(device));
+      if (inPerson && isReplaceable(agent, device)) {
+        shown.remove(agent);
+      }
+      chains.put(device, Quorums.texts(shown.values()));
+    }
     return chains;
   }
 
@@ -374,16 +452,29 @@ public final class QuorumView {
     return decidesManually(agent) || (ask != null && ask.deferred());
   }
 
-  /** Returns all people whose approval would help now; none if enough devices have their quorum. */
+  /**
+   * Returns all people, roles, delegates and holders whose approval would help now; none if enough
+   * devices have their quorum.
+   */
   public Set<String> wantedPeople() {
     Set<String> people = new TreeSet<>();
     if (stored.isOpen() && !stored.isUse() && !planner().approvalsComplete()) {
       for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
         if (!isExcluded(device.index()) && !isComplete(device.name())) {
-          access(device.name()).wanted().stream().filter(this::isPerson).forEach(people::add);
-          askable(device.name()).stream()
-              .filter(this::needsPerson)
-              .forEach(agent -> people.add(agent.name()));
+          for (String agent : access(device.name()).wanted()) {
+            if (isPerson(agent)) {
+              people.add(agent);
+              Optional.ofNullable(approvals(device.name()).get(agent))
+                  .flatMap(this::acting)
+                  .ifPresent(acting -> people.addAll(acting.names()));
+            }
+          }
+          for (Ring.Agent agent : askable(device.name())) {
+            if (needsPerson(agent) && !isBlocked(agent.name(), device.name())) {
+              people.add(agent.name());
+              standInsFor(agent.name(), device.name()).forEach(way -> people.addAll(way.people()));
+            }
+          }
         }
       }
     }
@@ -394,7 +485,7 @@ public final class QuorumView {
   Optional<Instant> nextLapse() {
     return stored.resolved().key().record().devices().stream()
         .flatMap(device -> approvals(device.name()).values().stream())
-        .map(signed -> signed.approval().expires())
+        .map(this::until)
         .filter(expires -> expires < stored.resolved().request().notAfter())
         .min(Long::compare)
         .map(expires -> Instant.ofEpochSecond(expires - CLOCK_MARGIN_SECONDS + 1));
@@ -434,21 +525,36 @@ public final class QuorumView {
   boolean hasLapsed(SignedApproval signed) {
     long now = context.wallClock().getEpochSecond();
     long requestEnds = stored.resolved().request().notAfter();
-    return signed.approval().expires()
-        < Math.max(now, Math.min(now + CLOCK_MARGIN_SECONDS, requestEnds));
+    return until(signed) < Math.max(now, Math.min(now + CLOCK_MARGIN_SECONDS, requestEnds));
+  }
+
+  /**
+   * Returns true if an approval was given in person, or by people who may still act for its agent.
+   */
+  boolean isAuthorized(SignedApproval signed) {
+    StandIns standIns = standIns(signed.approval().device());
+    return acting(signed)
+        .map(standIns::allows)
+        .orElseGet(() -> !standIns.isRole(signed.approval().agent()));
+  }
+
+  private long until(SignedApproval signed) {
+    return acting(signed).isPresent() ? signed.until() : signed.approval().expires();
   }
 
   /** Returns true if an approval is still valid under the current configuration record. */
   private boolean counts(String agent, SignedApproval signed) {
     Approval approval = signed.approval();
+    boolean plain = acting(signed).filter(Acting::isPlain).isPresent();
     return !hasLapsed(signed)
         && approval.issued() > decided().withdrawn().getOrDefault(agent, 0L)
-        && !decided().declined().containsKey(agent)
+        && !isRefused(agent)
+        && isAuthorized(signed)
         && ring.party(approval.device())
             .filter(device -> device.serial().equals(approval.deviceSerial()))
             .isPresent()
         && ring.agent(agent, approval.device())
-            .filter(card -> card.serial().equals(signed.jws().keyId()))
+            .filter(card -> plain || card.serial().equals(signed.jws().keyId()))
             .filter(quorum(approval.device())::isEntitled)
             .filter(this::isValid)
             .isPresent();
@@ -479,7 +585,8 @@ public final class QuorumView {
       boolean there = isPerson(agent.name()) || health.canAsk(agent.name(), agent.node());
       boolean helps =
           !isQuorate(name) || access.missing() == 0 || access.keepers().contains(agent.name());
-      (there && !declined && helps ? open : away).add(agent.name());
+      (there && !declined && helps && !isBlocked(agent.name(), name) ? open : away)
+          .add(agent.name());
     }
     return new Candidate(
         device.index(),
@@ -499,7 +606,21 @@ public final class QuorumView {
         open,
         away,
         Set.copyOf(approvals(name).keySet()),
-        awaitsUnlockRequest(name));
+        awaitsUnlockRequest(name),
+        overlap(name, open, away));
+  }
+
+  private Candidate.Overlap overlap(String device, List<String> open, List<String> away) {
+    if (ring.policy().delegations().roles().isEmpty() || isQuorate(device)) {
+      return Candidate.Overlap.NONE;
+    }
+    Set<String> all = new TreeSet<>(approvals(device).keySet());
+    List<String> fresh = open.stream().filter(agent -> !all.contains(agent)).toList();
+    all.addAll(open);
+    all.addAll(away);
+    StandIns standIns = standIns(device);
+    return new Candidate.Overlap(
+        standIns.surplus(fresh, counted(device)), standIns.surplus(all, Set.of()));
   }
 
   /** Returns the earliest time at which a device's backoff ends. */

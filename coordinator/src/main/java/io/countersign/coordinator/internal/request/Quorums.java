@@ -92,8 +92,14 @@ final class Quorums {
       }
       List<String> stored =
           texts(step.stored().approvals().getOrDefault(device, Map.of()).values());
+      List<String> unrevoked =
+          texts(
+              step.stored().approvals().getOrDefault(device, Map.of()).values().stream()
+                  .filter(QuorumView.of(step)::isAuthorized)
+                  .toList());
       List<String> counting =
-          texts(quorum.counting(stored, step.resolved().signed(), step.wallClock(), reason -> {}));
+          texts(
+              quorum.counting(unrevoked, step.resolved().signed(), step.wallClock(), reason -> {}));
       if (counting.size() < quorum.need()) {
         return false;
       }

@@ -7,6 +7,7 @@ import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,7 +40,7 @@ public final class RequestViews {
         request.size(),
         request.requester(),
         state,
-        planner.people(approved(stored, quorumView), declined(stored, progress)),
+        people(stored, progress, quorumView),
         planner.devices(),
         waits ? missing(quorumView) : "",
         stored.isOpen()
@@ -55,12 +56,35 @@ public final class RequestViews {
         "");
   }
 
+  /** Returns the approval progress, whose text also says who approved for somebody else. */
+  private RequestView.People people(
+      RequestState stored, TransientState progress, QuorumView quorumView) {
+    RequestView.People people =
+        quorumView.planner().people(approved(stored, quorumView), declined(stored, progress));
+    StringBuilder text = new StringBuilder(people.text());
+    quorumView.devices().stream()
+        .flatMap(device -> quorumView.approvals(device).values().stream())
+        .flatMap(approval -> quorumView.acting(approval).stream())
+        .map(Acting::text)
+        .distinct()
+        .forEach(words -> text.append("; approved by ").append(words));
+    return new RequestView.People(
+        people.have(), people.need(), text.toString(), people.approved(), people.declined());
+  }
+
   private static String missing(QuorumView quorumView) {
     String missing = quorumView.planner().missing();
     List<String> people = quorumView.waitsFor();
     List<String> parts = new ArrayList<>(List.of(missing));
     if (!people.isEmpty()) {
       parts.add("waits for " + String.join(", ", people));
+    }
+    for (String agent : people) {
+      quorumView.devicesOf(agent).stream()
+          .flatMap(device -> quorumView.standInsFor(agent, device).stream())
+          .map(way -> "can approve: " + way.text())
+          .distinct()
+          .forEach(parts::add);
     }
     parts.addAll(quorumView.unlockHints());
     parts.remove("");
@@ -106,6 +130,7 @@ public final class RequestViews {
             stored.isOpen()
                 && quorumView.isPerson(name)
                 && quorumView.devicesOf(name).stream()
+                    .filter(device -> !quorumView.isBlocked(name, device))
                     .anyMatch(
                         device ->
                             !quorumView.approvals(device).containsKey(name)

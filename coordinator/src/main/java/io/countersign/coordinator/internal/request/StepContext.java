@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.request;
 
+import io.countersign.coordinator.internal.delegation.DelegationBook;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.LatencyEstimator;
 import java.time.Instant;
@@ -22,4 +23,26 @@ public record StepContext(
     Health health,
     boolean slot,
     boolean mayAsk,
-    LatencyEstimator latencies) {}
+    LatencyEstimator latencies,
+    DelegationBook delegations) {
+
+  /** Creates a context without delegations. */
+  public StepContext(
+      Instant wallClock,
+      Instant expiryClock,
+      Instant monotonicNow,
+      Health health,
+      boolean slot,
+      boolean mayAsk,
+      LatencyEstimator latencies) {
+    this(
+        wallClock,
+        expiryClock,
+        monotonicNow,
+        health,
+        slot,
+        mayAsk,
+        latencies,
+        DelegationBook.EMPTY);
+  }
+}

@@ -8,6 +8,7 @@ import io.countersign.coordinator.CoordinatorLimits;
 import io.countersign.coordinator.RequestDirectory;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.Rings;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.request.RequestBench;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -16,6 +17,7 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -238,10 +240,10 @@ class RequestIndexTest {
     assertThat(index.views("operator", 2))
         .extracting(RequestView::accepted)
         .containsExactly(3L, 2L);
-    assertThat(index.inbox("agent-1-1", ring, 2))
+    assertThat(index.inbox(sight("agent-1-1", ring), 2))
         .extracting(RequestView::accepted)
         .containsExactly(2L, 1L);
-    assertThat(index.inbox("nobody", ring, 2)).isEmpty();
+    assertThat(index.inbox(sight("nobody", ring), 2)).isEmpty();
   }
 
   @Test
@@ -274,7 +276,7 @@ class RequestIndexTest {
     index.seen(id(6), accepted(open, "greedy", "swa", 6), 0);
     index.seen(id(7), accepted(open, "operator", "main", 7), 0);
 
-    assertThat(index.inbox("agent-1-1", Rings.SMALL.ring(), 4))
+    assertThat(index.inbox(sight("agent-1-1", Rings.SMALL.ring()), 4))
         .extracting(RequestView::accepted)
         .containsExactly(7L, 6L, 2L, 1L);
   }
@@ -310,5 +312,9 @@ class RequestIndexTest {
 
   private static Octets id(int number) {
     return Octets.ofHex("%064x".formatted(number));
+  }
+
+  private static BiPredicate<String, String> sight(String agent, Ring ring) {
+    return (key, requester) -> ResolvedRequest.concerns(agent, key, requester, ring);
   }
 }

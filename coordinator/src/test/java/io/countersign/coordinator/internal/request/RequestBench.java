@@ -9,6 +9,7 @@ import io.countersign.coordinator.Parties;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.internal.combine.CombineRunner;
+import io.countersign.coordinator.internal.delegation.DelegationBook;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.Health;
@@ -62,6 +63,8 @@ public final class RequestBench {
 
   /** The usual reply times of devices. */
   LatencyEstimator latencies = LatencyEstimator.UNKNOWN;
+
+  DelegationBook delegations = DelegationBook.EMPTY;
 
   RequestCore.Step last;
 
@@ -125,7 +128,8 @@ public final class RequestBench {
                 new Health(deviceHealth.asMap(), nodeHealth.asMap(), Map.of(), Map.of(), locks),
                 slot,
                 mayAsk,
-                latencies));
+                latencies,
+                delegations));
     RequestState folded = stored;
     for (RequestEvent event : last.events()) {
       folded = folded.apply(event, ring.ring());
@@ -385,7 +389,8 @@ public final class RequestBench {
                     new Health(deviceHealth.asMap(), nodeHealth.asMap(), Map.of(), Map.of(), locks),
                     slot,
                     mayAsk,
-                    latencies)));
+                    latencies,
+                    delegations)));
   }
 
   <T> T lastEvent(Class<T> type) {

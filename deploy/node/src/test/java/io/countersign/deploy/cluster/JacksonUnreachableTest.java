@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,8 +29,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Checks that a peer cannot hand bytes to a Jackson serializer of a node that the test starts. */
 class JacksonUnreachableTest {
-  /** Akka's three Jackson serializers, then those of request events and token events. */
-  private static final List<Integer> IDENTIFIERS = List.of(31, 32, 33, 0x0c52, 0x0c53);
+  /** Akka's three Jackson serializers, then those of request, token and delegation events. */
+  private static final List<Integer> IDENTIFIERS = List.of(31, 32, 33, 0x0c52, 0x0c53, 0x0c55);
 
   /** A well-formed {@code expired/1} event. */
   private static final byte[] EVENT = HexFormat.of().parseHex("bf6261741a6b0166f7ff");
@@ -55,7 +56,9 @@ class JacksonUnreachableTest {
         .isNotEmpty()
         .noneMatch(JacksonSerializer.class::isInstance);
     for (int id : IDENTIFIERS) {
-      String manifest = id == 0x0c53 ? "token-ended/1" : "expired/1";
+      String manifest =
+          Map.of(0x0c53, "token-ended/1", 0x0c55, "delegation-revoked/1")
+              .getOrDefault(id, "expired/1");
       assertThat(serialization.deserialize(Frames.gzip(1 << 20), id, manifest).failed().get())
           .hasMessageMatching(".* is (disabled|not a CBOR map)");
     }

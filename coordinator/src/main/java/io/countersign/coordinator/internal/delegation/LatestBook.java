@@ -1,0 +1,30 @@
+package io.countersign.coordinator.internal.delegation;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Shares the latest state of the {@link DelegationStore} with other actors. Thread-safe. */
+public final class LatestBook {
+  private final CompletableFuture<Boolean> read = new CompletableFuture<>();
+  private volatile DelegationBook book = DelegationBook.EMPTY;
+
+  /** Returns the book, which is empty until it {@link #isRead}. */
+  public DelegationBook get() {
+    return book;
+  }
+
+  /** Returns true once the book has been read from the journal. */
+  public boolean isRead() {
+    return read.isDone();
+  }
+
+  /** Returns a stage that completes when {@link #isRead} becomes true. */
+  public CompletionStage<Boolean> whenRead() {
+    return read.minimalCompletionStage();
+  }
+
+  void set(DelegationBook latest) {
+    book = latest;
+    read.complete(true);
+  }
+}
