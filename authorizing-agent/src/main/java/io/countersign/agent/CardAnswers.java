@@ -1,6 +1,6 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.engine.AgreementKey;
+import io.countersign.agent.internal.CardAgreement;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
@@ -13,12 +13,7 @@ import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
 import io.countersign.protocol.wire.AgentProtocol;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.interfaces.ECPublicKey;
-import java.security.spec.X509EncodedKeySpec;
 import java.time.Instant;
-import java.util.Optional;
 
 /** The rules by which a card, a person's or a machine's, answers a device's unlock offer. */
 final class CardAnswers {
@@ -44,7 +39,7 @@ final class CardAnswers {
           CHECK, "this request may not open a share of key " + request.key());
     }
     UnlockOffer verified = UnlockOffer.verified(offer, ring, device, request.key());
-    return agreement(card)
+    return CardAgreement.of(card)
         .filter(key -> verified.asks(card.name(), key))
         .map(key -> verified.answer(signed.id(), card.name(), key))
         .orElseThrow(
@@ -79,23 +74,6 @@ final class CardAnswers {
     if (!question.party().equals(card.name())) {
       return question.unproved(Answer.FAILED, "the question is for another card");
     }
-    return CardProof.answer(ring, question, card::sign, agreement(card));
-  }
-
-  private static Optional<AgreementKey> agreement(ApproverCard card) {
-    return card.agreement()
-        .map(
-            key ->
-                AgreementKey.onCard(
-                    key.publicKey().getEncoded(), peer -> key.sharedSecret(publicKey(peer))));
-  }
-
-  private static ECPublicKey publicKey(byte[] spki) {
-    try {
-      return (ECPublicKey)
-          KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(spki));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("not a P-256 key", e);
-    }
+    return CardProof.answer(ring, question, card::sign, CardAgreement.of(card));
   }
 }

@@ -7,6 +7,8 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.internal.rehearsal.Answer;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.unlock.AddressedAnswer;
@@ -35,7 +37,9 @@ public final class OwnHand {
 
   private final Ring ring;
   private final Ring.Agent agent;
-  private final ApproverCard card;
+  private final Optional<ApproverCard> signer;
+  private final Optional<Acting> acting;
+  private final Via via;
   private final InstantSource clock;
 
   /**
@@ -53,15 +57,48 @@ public final class OwnHand {
    * @throws IllegalArgumentException if the ring lists no agent with the card's name
    */
   public OwnHand(Ring ring, ApproverCard card, InstantSource clock) {
+    this(ring, card.name(), Optional.of(card), Optional.empty(), Via.NONE, clock);
+  }
+
+  private OwnHand(
+      Ring ring,
+      String name,
+      Optional<ApproverCard> signer,
+      Optional<Acting> acting,
+      Via via,
+      InstantSource clock) {
     this.ring = ring;
-    this.card = card;
+    this.signer = signer;
+    this.acting = acting;
+    this.via = via;
     this.clock = clock;
     this.agent =
-        ring.agent(card.name())
+        ring.agent(name)
             .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        card.name() + " is no agent of ring " + ring.name()));
+                () -> new IllegalArgumentException(name + " is no agent of ring " + ring.name()));
+  }
+
+  /**
+   * Returns a hand that decides in the name of a principal or role. The types are internal, so this
+   * method carries no compatibility promise.
+   *
+   * @param acting the content of {@code via}, which the caller has verified
+   * @param card the principal's held key, or for a plain delegation the delegate's card
+   */
+  public static OwnHand onBehalf(
+      Ring ring, Acting acting, Via via, ApproverCard card, InstantSource clock) {
+    return new OwnHand(
+        ring, acting.principal(), Optional.of(card), Optional.of(acting), via, clock);
+  }
+
+  /** Like {@link #onBehalf}, but without a key: it only checks requests. */
+  public static OwnHand checking(Ring ring, Acting acting, InstantSource clock) {
+    return new OwnHand(
+        ring, acting.principal(), Optional.empty(), Optional.of(acting), Via.NONE, clock);
+  }
+
+  private ApproverCard card() {
+    return signer.orElseThrow(() -> new IllegalStateException("this hand only checks requests"));
   }
 
   /**
@@ -75,7 +112,7 @@ public final class OwnHand {
    */
   public SignedApproval approve(Octets id, String signedRequest, @Nullable Octets content) {
     Entitlement first = entitlements(id, signedRequest, content).get(0);
-    return first.check().sign(first.check().approvalOf(first.verified()), "", card);
+    return first.check().sign(first.check().approvalOf(first.verified()), "", via, card());
   }
 
   /**
@@ -113,7 +150,7 @@ public final class OwnHand {
     for (Step step : steps(id, signedRequest, content, chains)) {
       RequestCheck check = step.at().check();
       approvals.add(
-          check.sign(check.approvalOf(step.at().verified(), validFor), step.after(), card));
+          check.sign(check.approvalOf(step.at().verified(), validFor), step.after(), via, card()));
     }
     return approvals;
   }
@@ -134,6 +171,13 @@ public final class OwnHand {
       Map<String, String> offers,
       Consumer<String> notes) {
     List<String> answers = new ArrayList<>();
+    if (acting.filter(Acting::isPlain).isPresent()) {
+      if (!offers.isEmpty()) {
+        notes.accept(
+            "a plain delegation cannot unlock a share, so others must; your approval counts");
+      }
+      return answers;
+    }
     for (Entitlement at : entitlements(id, signedRequest, content)) {
       String device = at.device();
       String offer = offers.get(device);
@@ -149,7 +193,7 @@ public final class OwnHand {
       try {
         answers.add(
             new AddressedAnswer(
-                    device, CardAnswers.answer(ring, card, at.verified().signed(), device, offer))
+                    device, CardAnswers.answer(ring, card(), at.verified().signed(), device, offer))
                 .word());
       } catch (EvidenceException e) {
         notes.accept(
@@ -168,7 +212,7 @@ public final class OwnHand {
    * method carries no compatibility promise.
    */
   public Answer rehearse(Question question) {
-    return CardAnswers.rehearse(ring, card, question);
+    return CardAnswers.rehearse(ring, card(), question);
   }
 
   /** A device at which the person may approve a verified request. */
@@ -180,11 +224,27 @@ public final class OwnHand {
   private List<Step> steps(
       Octets id, String signedRequest, @Nullable Octets content, Map<String, List<String>> chains) {
     List<Step> steps = new ArrayList<>();
+    Set<String> people = Set.copyOf(acting.map(Acting::names).orElse(List.of(agent.name())));
+    Optional<String> twice = Optional.empty();
+    boolean counts = false;
     for (Entitlement at : entitlements(id, signedRequest, content)) {
       List<String> chain = chainAt(at.device(), chains);
-      if (!at.check().hasApproved(at.verified(), chain)) {
+      if (at.check().hasApproved(at.verified(), chain)) {
+        counts = true;
+        continue;
+      }
+      Optional<String> counted = at.check().counted(at.verified(), chain, people);
+      if (counted.isPresent()) {
+        twice = counted;
+      } else {
         steps.add(new Step(at, at.check().after(at.verified(), chain)));
       }
+    }
+    if (twice.isPresent() && steps.isEmpty() && !counts) {
+      throw new EvidenceException(
+          "approval:twice",
+          twice.get()
+              + " already counts for this request, and one person counts once: someone else must approve");
     }
     return steps;
   }
@@ -203,7 +263,9 @@ public final class OwnHand {
       AskApproval ask = new AskApproval(id, at.name(), at.device(), signedRequest, content);
       try {
         check.requireAddressed(ask, clock.instant());
-        found.add(new Entitlement(at.device(), check, check.verify(ask, clock.instant())));
+        ApprovalPolicy.VerifiedRequest verified = check.verify(ask, clock.instant());
+        acting.ifPresent(others -> check.requireEntitled(verified, others));
+        found.add(new Entitlement(at.device(), check, verified));
       } catch (EvidenceException e) {
         if (!OF_ONE_DEVICE.contains(e.check())) {
           throw e;
@@ -224,18 +286,25 @@ public final class OwnHand {
    * @throws EvidenceException if the request has another id or the reason is malformed
    */
   public SignedDissent dissent(Octets id, String signedRequest, String act, String reason) {
-    SignedRequest signed = read(id, signedRequest);
-    Dissent dissent =
-        new Dissent(
-            Dissent.VERSION,
-            id.hex(),
-            deviceFor(signed),
-            signed.request().digest(),
-            agent.name(),
-            act,
-            reason,
-            clock.instant().getEpochSecond());
-    return SignedDissent.sign(dissent, card.serial(), card::sign);
+    Dissent dissent = dissentOf(read(id, signedRequest), act, reason);
+    return SignedDissent.sign(dissent, via, card().serial(), card()::sign);
+  }
+
+  /** Makes the checks of {@link #dissent} on a verified request, without using the card. */
+  public void requireDissent(SignedRequest signed, String act, String reason) {
+    Dissent unused = dissentOf(signed, act, reason);
+  }
+
+  private Dissent dissentOf(SignedRequest signed, String act, String reason) {
+    return new Dissent(
+        Dissent.VERSION,
+        signed.id().hex(),
+        deviceFor(signed),
+        signed.request().digest(),
+        agent.name(),
+        act,
+        reason,
+        clock.instant().getEpochSecond());
   }
 
   /** Chooses the device that a dissent names. It applies to all of the person's devices. */

@@ -16,6 +16,8 @@ import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -184,14 +186,31 @@ final class RequestCheck {
 
   /** Returns true if one of these untrusted texts is this agent's valid approval at this device. */
   boolean hasApproved(ApprovalPolicy.VerifiedRequest verified, List<String> approvals) {
-    return approvals.stream().anyMatch(text -> isOwn(verified, text));
+    return approvals.stream()
+        .flatMap(text -> valid(verified, text).stream())
+        .anyMatch(one -> one.approval().agent().equals(agent.name()));
   }
 
-  private boolean isOwn(ApprovalPolicy.VerifiedRequest verified, String text) {
+  /** Returns one of these people who already stands behind a valid approval at this device. */
+  Optional<String> counted(
+      ApprovalPolicy.VerifiedRequest verified, List<String> approvals, Set<String> people) {
+    return approvals.stream()
+        .flatMap(text -> valid(verified, text).stream())
+        .flatMap(approval -> approval.names().stream())
+        .filter(people::contains)
+        .findFirst();
+  }
+
+  /** Requires that the people who act for this agent count for a verified request. */
+  void requireEntitled(ApprovalPolicy.VerifiedRequest verified, Acting acting) {
+    quorum(verified.signed().request()).requireEntitled(acting);
+  }
+
+  private Optional<SignedApproval> valid(ApprovalPolicy.VerifiedRequest verified, String text) {
     try {
-      return previous(verified, text).approval().agent().equals(agent.name());
+      return Optional.of(previous(verified, text));
     } catch (EvidenceException invalid) {
-      return false;
+      return Optional.empty();
     }
   }
 
@@ -205,10 +224,15 @@ final class RequestCheck {
 
   /** Signs an approval in the version that the ring's records call for. */
   SignedApproval sign(Approval approval, String after, ApproverCard card) {
+    return sign(approval, after, Via.NONE, card);
+  }
+
+  /** Signs an approval with the proof that others gave it. */
+  SignedApproval sign(Approval approval, String after, Via via, ApproverCard card) {
     return !isVersion2()
         ? SignedApproval.sign(approval, card.serial(), card::sign)
         : SignedApproval.sign(
-            approval, ring.policy().kind(agent.name()), after, card.serial(), card::sign);
+            approval, ring.policy().kind(agent.name()), after, via, card.serial(), card::sign);
   }
 
   /**

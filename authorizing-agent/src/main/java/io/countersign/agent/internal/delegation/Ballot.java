@@ -1,0 +1,67 @@
+package io.countersign.agent.internal.delegation;
+
+import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The latest statement of each delegate on one request.
+ *
+ * @param notAfter the end of the request, after which the ballot is deleted
+ * @param statements compact JWS by delegate
+ * @param approved true once the key has signed an approval
+ */
+@ReadsUpTo(Ballot.VERSION)
+record Ballot(
+    int v, String request, long notAfter, Map<String, String> statements, boolean approved) {
+  static final int VERSION = 1;
+
+  static Ballot empty(SignedRequest signed) {
+    return new Ballot(VERSION, signed.id().hex(), signed.request().notAfter(), Map.of(), false);
+  }
+
+  /**
+   * Adds a verified statement. A repeated decision changes nothing.
+   *
+   * @throws EvidenceException if it would undo a refusal or a later statement
+   */
+  Ballot with(String text) {
+    Statement said = Statement.read(text);
+    String stored = statements.get(said.agent());
+    if (stored != null) {
+      Statement before = Statement.read(stored);
+      if (before.act().equals(said.act()) && said.issued() <= before.issued()) {
+        return this;
+      }
+      if (before.act().equals(Dissent.REFUSE) && !said.act().equals(Dissent.REFUSE)) {
+        throw new EvidenceException(
+            "delegation:final", said.agent() + " has refused this request, and a refusal is final");
+      }
+      boolean approves = said.act().equals(Statement.APPROVE);
+      if (said.issued() < before.issued() + (approves ? 1 : 0)) {
+        throw new EvidenceException(
+            "delegation:replay",
+            said.agent()
+                + " has made a later statement on this request: check the clock, and try again");
+      }
+    }
+    Map<String, String> all = new TreeMap<>(statements);
+    all.put(said.agent(), text);
+    return new Ballot(v, request, notAfter, all, approved);
+  }
+
+  Ballot asApproved() {
+    return new Ballot(v, request, notAfter, statements, true);
+  }
+
+  /** Returns a delegate's statement if it is for this act. */
+  Optional<String> statement(String delegate, String act) {
+    return Optional.ofNullable(statements.get(delegate))
+        .filter(text -> Statement.read(text).act().equals(act));
+  }
+}

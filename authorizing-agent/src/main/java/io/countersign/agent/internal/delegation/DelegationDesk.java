@@ -1,0 +1,368 @@
+package io.countersign.agent.internal.delegation;
+
+import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.agent.internal.held.ClearKey;
+import io.countersign.agent.internal.held.HeldKeyService;
+import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
+import io.countersign.protocol.evidence.internal.delegation.Revocation;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.protocol.internal.unlock.SealedBox;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Uses held keys for delegates (M32) and for the holders of roles (M34). It serves one call at a
+ * time. Each change is logged, then synced, then answered, and every call can be repeated.
+ */
+public final class DelegationDesk implements HeldKeyService.Hooks {
+  /** The most certificates of one person that have a copy of the key at a time. */
+  private static final int MAX_OPEN = 16;
+
+  private static final int MAX_HOLDERS = 64;
+  private static final Duration TIDY_EVERY = Duration.ofHours(1);
+
+  /** The node around the desk. Its methods must not lock the {@link HeldKeyService}. */
+  public interface Host {
+    /** As {@link HeldKeyService#audit}. */
+    void audit(LogEntry entry);
+
+    /** As {@link HeldKeyService#isUsable}. */
+    boolean isUsable(String serial);
+
+    /** Uses up an invitation, and generates the key that it permits. */
+    ClearKey generate(String name, String invitation);
+  }
+
+  private final String node;
+  private final Ring current;
+  private final DeskFolder folder;
+  private final Host host;
+  private final InstantSource clock;
+  private final Copies copies;
+  private Instant tidied = Instant.EPOCH;
+
+  public DelegationDesk(String node, Ring ring, Path folder, Host host, InstantSource clock) {
+    this.node = node;
+    this.current = ring;
+    this.folder = new DeskFolder(folder);
+    this.host = host;
+    this.clock = clock;
+    this.copies = new Copies(node);
+  }
+
+  /** Returns the handlers by path. They take untrusted JSON and throw {@link EvidenceException}. */
+  public Map<String, UnaryOperator<byte[]>> routes() {
+    return Map.of(
+        DeskCalls.ACT, route(DeskCalls.Act.class, this::act),
+        DeskCalls.REVOKE, route(DeskCalls.Revoke.class, this::revoke),
+        DeskCalls.ROLE, route(DeskCalls.NewRole.class, this::role),
+        DeskCalls.SHARE, route(DeskCalls.Share.class, this::share));
+  }
+
+  private static <T> UnaryOperator<byte[]> route(Class<T> type, Function<T, Object> handler) {
+    return json -> Json.write(handler.apply(Json.read("delegation", json, type)));
+  }
+
+  /** Signs the JSON of a substitution certificate, stores a copy of the key and returns the JWS. */
+  @Override
+  public synchronized byte[] delegate(ClearKey key, byte[] payload) {
+    Ring ring = current.snapshot();
+    DelegationCertificate terms = Json.read("delegation", payload, DelegationCertificate.class);
+    require(
+        terms.kind().equals(DelegationCertificate.SUBSTITUTION)
+            && terms.principal().equals(key.name())
+            && terms.card().equals(key.serial()),
+        "delegation",
+        "it is not a substitution certificate of this card");
+    terms.requireAcceptable(ring, clock.instant());
+    Optional<Copy> known = folder.copy(terms.id());
+    if (known.isPresent()) {
+      requireInForce(known.get());
+      return known.get().certificate().getBytes(StandardCharsets.US_ASCII);
+    }
+    List<DelegationCertificate> open =
+        folder.copies().stream()
+            .filter(copy -> !copy.hasEnded())
+            .flatMap(copy -> copy.terms().stream())
+            .toList();
+    open.forEach(terms::requireNoLoop);
+    require(
+        open.stream().filter(other -> other.principal().equals(key.name())).count() < MAX_OPEN,
+        "delegation:limit",
+        "%s has %d delegations at this node: revoke one first".formatted(key.name(), MAX_OPEN));
+    Copy copy = Copy.of(key, terms.sign(key::sign), "");
+    host.audit(
+        LogEntry.of(
+            "delegation-installed",
+            fields(
+                copy,
+                Map.of(
+                    "delegates",
+                    terms.names(),
+                    "need",
+                    terms.need(),
+                    "until",
+                    terms.until(),
+                    "keys",
+                    terms.keys(),
+                    "count",
+                    terms.count()))));
+    folder.write(copies.wrap(copy, key, terms.names(), ring));
+    return copy.certificate().getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private synchronized Outcome act(DeskCalls.Act call) {
+    Ring ring = current.snapshot();
+    Statement said = Statement.read(call.statement());
+    Copy copy = copy(said.principal(), said.certificate(), ring);
+    if (!isLastUse(copy, said)) {
+      requireInForce(copy);
+    }
+    requireUsable(copy, ring);
+    Motion motion = Motion.verified(ring, clock.instant(), copy, call.statement(), call.matter());
+    Ballot before = folder.ballot(copy, motion.signed());
+    Ballot ballot = before.with(call.statement());
+    if (copy.hasEnded()) {
+      return copy.last();
+    }
+    if (!ballot.equals(before)) {
+      host.audit(
+          LogEntry.of(
+              "delegation-statement",
+              said.request(),
+              fields(copy, Map.of("delegate", said.agent(), "act", said.act()))));
+      folder.write(copy, ballot);
+    }
+    if (said.act().equals(Dissent.WITHDRAW) && !ballot.approved()) {
+      return Outcome.NOTHING;
+    }
+    List<String> statements = motion.statements(ballot);
+    if (statements.size() < motion.need()) {
+      return motion.waiting(statements, ballot);
+    }
+    return withKey(
+        copy, said.agent(), call.key(), ring, key -> use(motion, ballot, statements, key));
+  }
+
+  private static boolean isLastUse(Copy copy, Statement said) {
+    return copy.last().signers().contains(said.agent())
+        && said.act().equals(Statement.APPROVE)
+        && copy.used().indexOf(said.request()) == copy.used().size() - 1;
+  }
+
+  private Outcome use(Motion motion, Ballot ballot, List<String> statements, ClearKey key) {
+    Outcome outcome = motion.sign(key, statements);
+    Copy copy = motion.copy();
+    host.audit(
+        LogEntry.of(
+            "delegation-used",
+            ballot.request(),
+            fields(
+                copy,
+                Map.of(
+                    "delegates",
+                    outcome.signers(),
+                    "act",
+                    motion.said().act(),
+                    "signed",
+                    outcome.signed().size()))));
+    if (motion.approves() && !outcome.signed().isEmpty()) {
+      folder.write(copy, ballot.asApproved());
+      copy = copy.counting(ballot.request());
+    }
+    if (copy.isUsedUp()) {
+      end(copy, "is used up: its count was " + copy.used().size(), outcome);
+    } else {
+      folder.write(copies.wrap(copy, key, copy.people(motion.ring()), motion.ring()));
+    }
+    return outcome;
+  }
+
+  private Outcome withKey(
+      Copy copy, String person, SealedBox answer, Ring ring, Function<ClearKey, Outcome> use) {
+    Optional<ClearKey> opened = copies.open(copy, answer, ring);
+    if (opened.isEmpty()) {
+      return Outcome.wanting(copies.ask(copy, person));
+    }
+    try (ClearKey key = opened.get()) {
+      return use.apply(key);
+    }
+  }
+
+  private synchronized Outcome revoke(DeskCalls.Revoke call) {
+    Ring ring = current.snapshot();
+    Revocation revocation = Revocation.verified(call.revocation(), ring);
+    Copy copy = copy(revocation.principal(), revocation.certificate(), ring);
+    require(
+        copy.terms().filter(revocation::revokes).isPresent(),
+        "delegation:statement",
+        "only " + copy.principal() + " can revoke this delegation");
+    if (!copy.hasEnded() || !copy.last().equals(Outcome.NOTHING)) {
+      end(copy, "is revoked", Outcome.NOTHING);
+    }
+    return Outcome.NOTHING;
+  }
+
+  /** Until a record has the role, its command is repeated and must get the same key. */
+  private synchronized DeskCalls.RoleKey role(DeskCalls.NewRole call) {
+    Ring ring = current.snapshot();
+    Optional<Copy> known = folder.copy(DeskCalls.copyId(call.name(), ""));
+    require(
+        ring.agent(call.name()).isEmpty(),
+        "delegation:role",
+        "the name " + call.name() + " is taken: choose another");
+    if (call.invitation().isEmpty()) {
+      return new DeskCalls.RoleKey(
+          known
+              .filter(copy -> copy.key().boxes().keySet().equals(Set.copyOf(call.holders())))
+              .map(Copy::enrolment)
+              .orElse(""));
+    }
+    require(
+        !call.holders().isEmpty() && call.holders().size() <= MAX_HOLDERS,
+        "delegation:role",
+        "name 1 to " + MAX_HOLDERS + " holders");
+    call.holders().forEach(name -> DelegationCertificate.Delegate.of(ring, name));
+    try (ClearKey key = host.generate(call.name(), call.invitation())) {
+      Enrolment enrolment =
+          new Enrolment(
+              Enrolment.VERSION,
+              key.name(),
+              Octets.of(key.publicKey().getEncoded()).hex(),
+              Octets.of(key.agreement().orElseThrow().publicKey().getEncoded()).hex(),
+              List.of(),
+              clock.instant().getEpochSecond());
+      Copy copy = Copy.of(key, "", enrolment.held(node, call.service()).sign(key::sign));
+      host.audit(LogEntry.of("role-created", fields(copy, Map.of("holders", call.holders()))));
+      folder.write(copies.wrap(copy, key, call.holders(), ring));
+      return new DeskCalls.RoleKey(copy.enrolment());
+    }
+  }
+
+  /** Needs no signature: only a holder can supply the key, and it goes only to the record's. */
+  private synchronized Outcome share(DeskCalls.Share call) {
+    Ring ring = current.snapshot();
+    Copy copy = copy(call.role(), "", ring);
+    requireInForce(copy);
+    requireUsable(copy, ring);
+    List<String> holders = copy.people(ring);
+    require(
+        !holders.isEmpty(),
+        "delegation:holder",
+        "the role " + call.role() + " has no holders: name some with 'countersign admin add-role'");
+    return withKey(
+        copy,
+        Name.require("holder", call.holder()),
+        call.key(),
+        ring,
+        key -> {
+          host.audit(LogEntry.of("role-shared", fields(copy, Map.of("holders", holders))));
+          folder.write(copies.wrap(copy, key, holders, ring));
+          return Outcome.done(holders, List.of(), List.of());
+        });
+  }
+
+  @Override
+  public synchronized void destroyed(String name, String serial) {
+    for (Copy copy : folder.copies()) {
+      if (copy.serial().equals(serial) && !copy.hasEnded()) {
+        end(copy, "ended when the key was destroyed", Outcome.NOTHING);
+      }
+    }
+  }
+
+  /**
+   * Destroys the copies that have ended, and forgets what has expired. Call it every few seconds.
+   */
+  public synchronized void sweep() {
+    Ring ring = current.snapshot();
+    Instant now = clock.instant();
+    List<Copy> all = folder.copies().stream().map(copy -> endIfDue(copy, ring)).toList();
+    if (now.isAfter(tidied.plus(TIDY_EVERY))) {
+      tidied = now;
+      folder.deleteExpiredBallots(now);
+      long past = now.minus(TIDY_EVERY).getEpochSecond();
+      all.stream()
+          .filter(copy -> copy.terms().filter(terms -> terms.until() < past).isPresent())
+          .forEach(folder::delete);
+    }
+  }
+
+  private Copy copy(String principal, String certificate, Ring ring) {
+    return folder
+        .copy(DeskCalls.copyId(principal, certificate))
+        .map(copy -> endIfDue(copy, ring))
+        .orElseThrow(
+            () ->
+                new EvidenceException(
+                    DeskCalls.UNKNOWN,
+                    "node %s has no key for this delegation of %s: it has ended, or must be made again"
+                        .formatted(node, principal)));
+  }
+
+  private Copy endIfDue(Copy copy, Ring ring) {
+    return copy.hasEnded()
+        ? copy
+        : copy.due(ring, clock.instant())
+            .map(reason -> end(copy, reason, Outcome.NOTHING))
+            .orElse(copy);
+  }
+
+  private Copy end(Copy copy, String reason, Outcome last) {
+    Copy ended = copy.ending(reason, last);
+    host.audit(LogEntry.of("delegation-ended", fields(copy, Map.of("reason", reason))));
+    folder.write(ended);
+    copies.forget(copy);
+    return ended;
+  }
+
+  private static void requireInForce(Copy copy) {
+    require(
+        !copy.hasEnded(),
+        "delegation:ended",
+        "the delegation of " + copy.principal() + " " + copy.ended());
+  }
+
+  private void requireUsable(Copy copy, Ring ring) {
+    require(
+        ring.policy().delegations().nodesOf(copy.principal()).contains(node) && !ring.revokes(node),
+        "delegation:node",
+        "record %d does not let %s hold the key of %s: wait until one that does is in force"
+            .formatted(ring.sequence(), node, copy.principal()));
+    require(
+        host.isUsable(copy.serial()),
+        "delegation:node",
+        "the key of %s is locked at %s: see 'countersign card unlock'"
+            .formatted(copy.principal(), node));
+  }
+
+  private static Map<String, Object> fields(Copy copy, Map<String, Object> more) {
+    Map<String, Object> all = new HashMap<>(more);
+    all.putAll(Map.of("agent", copy.principal(), "serial", copy.serial(), "delegation", copy.id()));
+    return all;
+  }
+
+  private static void require(boolean holds, String check, String detail) {
+    if (!holds) {
+      throw new EvidenceException(check, detail);
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.countersign.agent.internal.delegation;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.io.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The desk's files: {@code ID.copy} for each copy, and {@code ID.REQUEST.ballot} for each request.
+ * Every write is atomic and synced. Methods throw {@link UncheckedIOException}.
+ */
+final class DeskFolder {
+  private static final String COPY = ".copy";
+  private static final String BALLOT = ".ballot";
+  private static final String CHECK = "delegation:stored";
+
+  private final Path folder;
+
+  @FunctionalInterface
+  private interface Io<T> {
+    T run() throws IOException;
+  }
+
+  DeskFolder(Path folder) {
+    this.folder = folder;
+  }
+
+  Optional<Copy> copy(String id) {
+    return read(folder.resolve(id + COPY), Copy.class);
+  }
+
+  /** Returns the copies that can be read, so that one damaged file does not stop the sweep. */
+  List<Copy> copies() {
+    return files(COPY).stream().flatMap(file -> readable(file, Copy.class).stream()).toList();
+  }
+
+  Ballot ballot(Copy copy, SignedRequest signed) {
+    return read(ballotFile(copy, signed.id().hex()), Ballot.class)
+        .orElseGet(() -> Ballot.empty(signed));
+  }
+
+  void write(Copy copy) {
+    write(folder.resolve(copy.id() + COPY), copy);
+  }
+
+  void write(Copy copy, Ballot ballot) {
+    write(ballotFile(copy, ballot.request()), ballot);
+  }
+
+  void delete(Copy copy) {
+    delete(folder.resolve(copy.id() + COPY));
+  }
+
+  void deleteExpiredBallots(Instant now) {
+    long past = now.getEpochSecond() - SignedRequest.CLOCK_SKEW_SECONDS;
+    for (Path file : files(BALLOT)) {
+      if (readable(file, Ballot.class).filter(ballot -> ballot.notAfter() < past).isPresent()) {
+        delete(file);
+      }
+    }
+  }
+
+  private Path ballotFile(Copy copy, String request) {
+    return folder.resolve(copy.id() + "." + request + BALLOT);
+  }
+
+  private List<Path> files(String suffix) {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    return io(
+        () -> {
+          try (Stream<Path> all = Files.list(folder)) {
+            return all.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+          }
+        });
+  }
+
+  private static <T> Optional<T> readable(Path file, Class<T> type) {
+    try {
+      return read(file, type);
+    } catch (EvidenceException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  private static <T> Optional<T> read(Path file, Class<T> type) {
+    return Files.exists(file)
+        ? Optional.of(Json.read(CHECK, io(() -> Files.readAllBytes(file)), type))
+        : Optional.empty();
+  }
+
+  private void write(Path file, Object value) {
+    try {
+      if (!Files.isDirectory(folder)) {
+        Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
+        DurableFiles.syncParent(folder);
+      }
+      DurableFiles.replace(file, Json.write(value));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void delete(Path file) {
+    boolean unused = io(() -> Files.deleteIfExists(file));
+  }
+
+  private static <T> T io(Io<T> step) {
+    try {
+      return step.run();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

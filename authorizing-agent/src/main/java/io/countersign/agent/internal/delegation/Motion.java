@@ -1,0 +1,127 @@
+package io.countersign.agent.internal.delegation;
+
+import io.countersign.agent.ApproverCard;
+import io.countersign.agent.OwnHand;
+import io.countersign.agent.internal.delegation.DeskCalls.Matter;
+import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A delegate's verified statement on a verified request, and what it leads to. Pure. */
+record Motion(
+    Ring ring, Instant now, Copy copy, SignedRequest signed, Statement said, Matter matter) {
+
+  /**
+   * Checks certificate, signer, time and keys, and for an approval the request and its document.
+   *
+   * @throws EvidenceException with the reason
+   */
+  static Motion verified(Ring ring, Instant now, Copy copy, String statement, Matter matter) {
+    SignedRequest signed = SignedRequest.verified(matter.request(), ring);
+    signed.requireValidAt(now);
+    Motion motion = new Motion(ring, now, copy, signed, Statement.read(statement), matter);
+    OwnHand hand = motion.unsigning(statement);
+    if (motion.approves()) {
+      if (matter.validFor() < 1) {
+        throw new EvidenceException("delegation", "validFor must be positive");
+      }
+      motion.check(hand);
+    } else {
+      hand.requireDissent(signed, motion.said.act(), matter.reason());
+    }
+    return motion;
+  }
+
+  boolean approves() {
+    return said.act().equals(Statement.APPROVE);
+  }
+
+  /** Returns the statements that count together, the caller's first, up to the number needed. */
+  List<String> statements(Ballot ballot) {
+    return Stream.concat(Stream.of(said.agent()), copy.people(ring).stream())
+        .distinct()
+        .flatMap(name -> ballot.statement(name, said.act()).stream())
+        .filter(this::counts)
+        .limit(need())
+        .toList();
+  }
+
+  int need() {
+    return copy.terms().map(DelegationCertificate::need).orElse(1);
+  }
+
+  /** A waiting statement no longer counts if its signer was revoked or has approved another way. */
+  private boolean counts(String statement) {
+    try {
+      OwnHand hand = unsigning(statement);
+      if (approves()) {
+        check(hand);
+      }
+      return true;
+    } catch (EvidenceException lapsed) {
+      return false;
+    }
+  }
+
+  /** Returns the answer while statements are missing. */
+  Outcome waiting(List<String> statements, Ballot ballot) {
+    List<String> signers = statements.stream().map(text -> Statement.read(text).agent()).toList();
+    List<String> others =
+        copy.people(ring).stream()
+            .filter(name -> ballot.statement(name, said.act()).isEmpty())
+            .filter(name -> ballot.statement(name, Dissent.REFUSE).isEmpty())
+            .toList();
+    return new Outcome(signers, need() - signers.size(), others, List.of(), List.of(), List.of());
+  }
+
+  /** Signs the approvals and unlock answers, or the dissent. */
+  Outcome sign(ApproverCard key, List<String> statements) {
+    Via via = new Via(copy.certificate(), statements);
+    Acting acting = via.verified(copy.principal(), said.act(), signed, ring, now).orElseThrow();
+    OwnHand hand = OwnHand.onBehalf(ring, acting, via, key, () -> now);
+    List<String> made = new ArrayList<>();
+    List<String> notes = new ArrayList<>();
+    if (approves()) {
+      Duration validFor = Duration.ofSeconds(matter.validFor());
+      hand.approveAll(signed.id(), matter.request(), content(), matter.chains(), validFor)
+          .forEach(approval -> made.add(approval.jws().text()));
+      made.addAll(
+          hand.answers(signed.id(), matter.request(), content(), matter.offers(), notes::add));
+    } else {
+      made.add(
+          hand.dissent(signed.id(), matter.request(), said.act(), matter.reason()).jws().text());
+    }
+    return Outcome.done(acting.names(), made, notes);
+  }
+
+  private OwnHand unsigning(String statement) {
+    Via via = new Via(copy.certificate(), List.of(statement));
+    Acting acting =
+        via.verifiedSoFar(copy.principal(), said.act(), signed, ring, now).orElseThrow();
+    return OwnHand.checking(ring, acting, () -> now);
+  }
+
+  private void check(OwnHand hand) {
+    Map<String, List<String>> unused =
+        hand.predecessors(signed.id(), matter.request(), content(), matter.chains());
+  }
+
+  private @Nullable Octets content() {
+    return signed.request().form().equals(SigningRequest.FORM_CONTENT) ? matter.content() : null;
+  }
+}

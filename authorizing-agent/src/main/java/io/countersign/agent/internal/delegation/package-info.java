@@ -1,0 +1,14 @@
+/**
+ * Substitution certificates and role keys at an agents' node.
+ *
+ * <ul>
+ *   <li>{@link DelegationDesk} serves the calls of {@link DeskCalls}, which {@link DeskClient}
+ *       makes. {@link Authority} is the right under which a person acts for another.
+ *   <li>A {@code Copy} is a wrapped key, which {@code Copies} opens and wraps. A {@code Ballot} has
+ *       the delegates' statements on one request. {@code DeskFolder} stores both.
+ * </ul>
+ */
+@NullMarked
+package io.countersign.agent.internal.delegation;
+
+import org.jspecify.annotations.NullMarked;
