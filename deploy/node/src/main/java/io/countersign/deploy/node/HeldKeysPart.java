@@ -1,6 +1,9 @@
 package io.countersign.deploy.node;
 
 import io.countersign.agent.internal.CardLocation;
+import io.countersign.agent.internal.delegation.DelegationDesk;
+import io.countersign.agent.internal.delegation.DeskCalls;
+import io.countersign.agent.internal.held.ClearKey;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.agent.internal.held.HeldHistory;
 import io.countersign.agent.internal.held.HeldKeyService;
@@ -12,10 +15,12 @@ import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.web.internal.NodeListener;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.NodeLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,6 +35,7 @@ final class HeldKeysPart implements AutoCloseable {
   private static final long SWEEP_SECONDS = 2;
 
   private final HeldKeyService service;
+  private final DelegationDesk desk;
   private final NodeListener listener;
   private final ScheduledExecutorService sweeper =
       Executors.newSingleThreadScheduledExecutor(HeldKeysPart::daemon);
@@ -60,7 +66,14 @@ final class HeldKeysPart implements AutoCloseable {
                   history,
                   clock,
                   CardLocation.KEY_BITS));
+      Path copies = config.folder().resolve("delegations");
+      desk = new DelegationDesk(node, keys.ring(), copies, new DeskHost(service, clock), clock);
+      service.attach(desk);
       Map<String, NodeListener.Route> routes = new HashMap<>();
+      desk.routes()
+          .forEach(
+              (path, handler) ->
+                  routes.put(path, new NodeListener.Route(DeskCalls.MAX_BYTES, handler)));
       routes.put(
           HeldTransport.PATH, new NodeListener.Route(HeldKeyService.MAX_CALL_BYTES, service::call));
       listener =
@@ -80,6 +93,24 @@ final class HeldKeysPart implements AutoCloseable {
         sweeper.scheduleWithFixedDelay(this::sweep, 0, SWEEP_SECONDS, TimeUnit.SECONDS);
   }
 
+  private record DeskHost(HeldKeyService service, Clock clock) implements DelegationDesk.Host {
+    @Override
+    public void audit(LogEntry entry) {
+      service.audit(entry);
+    }
+
+    @Override
+    public boolean isUsable(String serial) {
+      return service.isUsable(serial);
+    }
+
+    @Override
+    public ClearKey generate(String name, String invitation) {
+      service.folder().redeem(name, invitation, clock.instant());
+      return ClearKey.generate(name);
+    }
+  }
+
   private static Thread daemon(Runnable task) {
     Thread thread = new Thread(task, "held-keys");
     thread.setDaemon(true);
@@ -89,6 +120,7 @@ final class HeldKeysPart implements AutoCloseable {
   private void sweep() {
     try {
       service.sweep();
+      desk.sweep();
     } catch (EvidenceException | UncheckedIOException e) {
       LoggerFactory.getLogger(HeldKeysPart.class)
           .warn("cannot destroy ended keys: {}", e.getMessage());

@@ -21,9 +21,11 @@ import io.countersign.deploy.cli.internal.member.WelcomeCommand;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.policy.AddAgentCommand;
+import io.countersign.deploy.cli.internal.policy.AddRoleCommand;
 import io.countersign.deploy.cli.internal.policy.AllowCopyCommand;
 import io.countersign.deploy.cli.internal.policy.CertificateCommand;
 import io.countersign.deploy.cli.internal.policy.ClassCommands;
+import io.countersign.deploy.cli.internal.policy.EndDelegationCommand;
 import io.countersign.deploy.cli.internal.policy.KeySettingsCommand;
 import io.countersign.deploy.cli.internal.policy.LimitsCommand;
 import io.countersign.deploy.cli.internal.policy.ManufacturerCommands;
@@ -74,6 +76,8 @@ import picocli.CommandLine.Parameters;
       AddAgentCommand.class,
       ReplaceCardCommand.class,
       AllowCopyCommand.class,
+      AddRoleCommand.class,
+      EndDelegationCommand.class,
       RightsCommand.class,
       QuorumCommand.class,
       KeySettingsCommand.class,

@@ -8,6 +8,9 @@ import io.countersign.agent.internal.PublicCard;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.inbox.DelegateCommand;
+import io.countersign.deploy.cli.internal.inbox.RevokeDelegationCommand;
+import io.countersign.deploy.cli.internal.inbox.ShareRoleCommand;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.PinPrompt;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -43,7 +46,14 @@ import picocli.CommandLine.Parameters;
       "Create and manage your approver's card.",
       "A card's keys are in a file, on a smart card or HSM, or held at a node. See docs/cards.md."
     },
-    subcommands = {CopyCommand.class, UnlockCardCommand.class, DestroyCommand.class},
+    subcommands = {
+      CopyCommand.class,
+      UnlockCardCommand.class,
+      DestroyCommand.class,
+      DelegateCommand.class,
+      RevokeDelegationCommand.class,
+      ShareRoleCommand.class
+    },
     mixinStandardHelpOptions = true)
 public final class CardCommands {
   /** Options of all card commands. */

@@ -1,15 +1,17 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.agent.internal.delegation.DeskCalls.Matter;
+import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
-import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Parameters;
           + " approval for each device that you serve, and helps to unlock its share if the key is locked.",
       "Example: countersign approve REQUEST --card ada.card" + " --connection local.connection",
       "Exit codes: 0 approved; 1 local error; 2 coordinator unreachable or no such"
-          + " request; 3 the request cannot be approved, or your card is not accepted; 6 the"
+          + " request; 3 the request cannot be approved, or your card is not accepted; 4 more delegates must sign; 6 the"
           + " data shown does not match the signed request."
     },
     mixinStandardHelpOptions = true)
@@ -48,6 +50,7 @@ public final class ApproveCommand implements Callable<Integer> {
   private static final int LONGEST_NOTE = 600;
 
   @Mixin private ApproverOptions options = new ApproverOptions();
+  @Mixin private ForOption behalf = new ForOption();
 
   @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";
@@ -76,8 +79,8 @@ public final class ApproveCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--valid-for must be at least 1m, so that the devices get it in time");
     }
-    try (Approver person = Approver.open(options)) {
-      Approver.VerifiedRequest asked = person.asked(RequestIds.resolve(request, person.inbox()));
+    try (Approver person = Approver.open(options, behalf)) {
+      Approver.VerifiedRequest asked = person.toDecide(request, behalf);
       Optional<Octets> content = digest.isGiven() ? Optional.empty() : read(person, asked);
       Review review =
           digest.isGiven()
@@ -90,26 +93,29 @@ public final class ApproveCommand implements Callable<Integer> {
         sheet.lines().forEach(Console::say);
       }
       confirm(person.name(), terminal());
-      Decisions.report(person, submit(person, sheet, enclosed), "approved", options.json());
+      return submit(person, sheet, enclosed);
     }
-    return ExitCode.DONE.code();
   }
 
   /** Signs and sends the approvals, again if somebody else extends a chain first. */
-  private Sheet submit(Approver person, Sheet confirmed, @Nullable Octets enclosed)
+  private int submit(Approver person, Sheet confirmed, @Nullable Octets enclosed)
       throws InterruptedException {
     Sheet sheet = confirmed;
     String id = sheet.summary().id();
     for (int tries = 1; ; tries++) {
       Approver.VerifiedRequest asked = sheet.asked();
-      List<String> approvals = new ArrayList<>(sign(person, asked, enclosed));
-      approvals.addAll(answers(person, asked, enclosed));
+      Outcome outcome = sign(person, asked, enclosed);
+      outcome.notes().forEach(note -> Console.say(SafeText.line(note, LONGEST_NOTE)));
+      if (outcome.missing() > 0) {
+        return Decisions.waiting(person, sheet, Statement.APPROVE, outcome, options.json());
+      }
+      List<String> approvals = outcome.signed();
       if (approvals.isEmpty()) {
         Console.say("your approval counts already; to change it, withdraw it first");
-        return sheet;
+        return approved(person, sheet);
       }
       try {
-        return sheet.about(asked.now(person.inbox().approveAll(id, approvals)));
+        return approved(person, sheet.about(asked.now(person.inbox().approveAll(id, approvals))));
       } catch (ApiException e) {
         if (tries == MOST_TRIES || !String.valueOf(e.getMessage()).startsWith(CHAIN)) {
           throw e;
@@ -120,6 +126,11 @@ public final class ApproveCommand implements Callable<Integer> {
       Console.say("the earlier approvals changed meanwhile, so your card signs again");
       sheet.chainLines().forEach(Console::say);
     }
+  }
+
+  private int approved(Approver person, Sheet sheet) {
+    Decisions.report(person, sheet, "approved", options.json());
+    return ExitCode.DONE.code();
   }
 
   @SuppressWarnings("SystemConsoleNull")
@@ -172,52 +183,37 @@ public final class ApproveCommand implements Callable<Integer> {
           .hand()
           .predecessors(asked.signed().id(), asked.shown().request(), enclosed, asked.chains());
     } catch (EvidenceException e) {
-      throw unsigned(e);
+      throw Decisions.unsigned(e);
     }
   }
 
-  private List<String> sign(
-      Approver person, Approver.VerifiedRequest asked, @Nullable Octets enclosed) {
-    try {
-      return person
-          .hand()
-          .approveAll(
-              asked.signed().id(), asked.shown().request(), enclosed, asked.chains(), validFor)
-          .stream()
-          .map(approval -> approval.jws().text())
-          .toList();
-    } catch (EvidenceException e) {
-      throw unsigned(e);
-    }
-  }
-
-  /** Answers the devices' unlock offers, which may have changed while the person was reading. */
-  private static List<String> answers(
-      Approver person, Approver.VerifiedRequest asked, @Nullable Octets enclosed)
+  /**
+   * Has the card or the node sign, with the unlock offers as they are after the person's reading.
+   */
+  private Outcome sign(Approver person, Approver.VerifiedRequest asked, @Nullable Octets enclosed)
       throws InterruptedException {
-    if (asked.offers().isEmpty()) {
-      return List.of();
-    }
     Octets id = asked.signed().id();
-    Map<String, String> offers = person.asked(id.hex()).offers();
+    String text = asked.shown().request();
+    Map<String, String> offers =
+        asked.offers().isEmpty() ? Map.of() : person.asked(id.hex()).offers();
     try {
-      return person
+      if (person.atNode().isPresent()) {
+        Octets content = enclosed == null ? Octets.EMPTY : enclosed;
+        Matter matter = new Matter(text, content, asked.chains(), offers, validFor.toSeconds(), "");
+        return person
+            .delegating()
+            .act(person.atNode().get(), Statement.APPROVE, asked.signed(), matter);
+      }
+      List<String> signed = new ArrayList<>();
+      List<String> notes = new ArrayList<>();
+      person
           .hand()
-          .answers(
-              id,
-              asked.shown().request(),
-              enclosed,
-              offers,
-              note -> Console.say(SafeText.line(note, LONGEST_NOTE)));
+          .approveAll(id, text, enclosed, asked.chains(), validFor)
+          .forEach(approval -> signed.add(approval.jws().text()));
+      signed.addAll(person.hand().answers(id, text, enclosed, offers, notes::add));
+      return Outcome.done(List.of(), signed, notes);
     } catch (EvidenceException e) {
-      throw unsigned(e);
+      throw Decisions.unsigned(e);
     }
-  }
-
-  private static CommandFailure unsigned(EvidenceException e) {
-    boolean forged = e.check().equals("request:digest") || e.check().equals(CHAIN);
-    return new CommandFailure(
-        forged ? ExitCode.INTEGRITY : ExitCode.REFUSED,
-        "nothing is signed: " + SafeText.line(String.valueOf(e.getMessage())));
   }
 }

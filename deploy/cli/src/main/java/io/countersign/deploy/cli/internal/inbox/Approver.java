@@ -2,16 +2,21 @@ package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
+import io.countersign.agent.internal.delegation.Authority;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.session.RecordSync;
+import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Inbox;
 import io.countersign.deploy.client.internal.CardConnection;
 import io.countersign.deploy.client.internal.ChainedView;
+import io.countersign.deploy.client.internal.Delegating;
 import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Ring;
@@ -21,6 +26,7 @@ import io.countersign.protocol.internal.rehearsal.Answer;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,12 +34,18 @@ import java.util.Optional;
 /** An approver at a terminal, with their card open. {@link #close()} erases the card's key. */
 final class Approver implements AutoCloseable {
   private static final int ID_OCTETS = 32;
+  private static final int NOT_FOUND = 404;
 
   private final Ring ring;
   private final ApproverCard card;
   private final Inbox inbox;
-  private final OwnHand hand;
   private final Runnable disconnect;
+  private OwnHand hand;
+
+  /** The person or role whose inbox is read: the card's holder, unless they act for another. */
+  private String principal;
+
+  private Optional<Authority> authority = Optional.empty();
 
   /**
    * A request with a verified requester signature, and its state as the coordinator reports it.
@@ -82,6 +94,15 @@ final class Approver implements AutoCloseable {
     this.inbox = inbox;
     this.hand = new OwnHand(ring, card, Clock.systemUTC());
     this.disconnect = disconnect;
+    this.principal = card.name();
+  }
+
+  /** Opens the card, and the inbox of the person or role that the option names. */
+  static Approver open(ApproverOptions options, ForOption behalf) throws InterruptedException {
+    Optional<String> named = behalf.principal();
+    Approver person = open(options);
+    person.principal = named.orElse(person.name());
+    return person;
   }
 
   /** Fetches the records before it looks the card up, so that a new card is known. */
@@ -133,8 +154,90 @@ final class Approver implements AutoCloseable {
     return ring;
   }
 
+  String principal() {
+    return principal;
+  }
+
+  /** Returns the inbox of the {@link #principal}. */
   Inbox inbox() {
+    return principal.equals(name()) ? inbox : inbox.actingFor(principal);
+  }
+
+  Inbox ownInbox() {
     return inbox;
+  }
+
+  Delegating delegating() {
+    return new Delegating(ring, card, inbox, Clock.systemUTC());
+  }
+
+  /** Returns the right under which the person decides, after {@link #toDecide}. */
+  Optional<Authority> authority() {
+    return authority;
+  }
+
+  /** Returns the {@link #authority} if a node signs under it, and not this card. */
+  Optional<Authority> atNode() {
+    return authority.filter(right -> !right.isPlain());
+  }
+
+  /**
+   * Fetches a request to decide on, and sets the {@link #hand} for it. Unless a principal is named,
+   * people act for themselves if they may, and otherwise for the only one for whom they can.
+   */
+  VerifiedRequest toDecide(String typed, ForOption behalf) throws InterruptedException {
+    VerifiedRequest asked = behalf.principal().isPresent() ? resolved(typed) : inAnyRight(typed);
+    if (!principal.equals(name())) {
+      try {
+        Authority right = delegating().authority(principal, asked.signed().request());
+        authority = Optional.of(right);
+        hand = right.hand(ring, card, Clock.systemUTC());
+      } catch (EvidenceException e) {
+        throw Decisions.unsigned(e);
+      }
+    }
+    return asked;
+  }
+
+  private VerifiedRequest resolved(String typed) throws InterruptedException {
+    return asked(RequestIds.resolve(typed, inbox()));
+  }
+
+  private VerifiedRequest inAnyRight(String typed) throws InterruptedException {
+    Optional<VerifiedRequest> own = approvable(typed);
+    if (own.isPresent()) {
+      return own.get();
+    }
+    List<String> ways = new ArrayList<>();
+    for (String other : delegating().principals()) {
+      principal = other;
+      approvable(typed).ifPresent(found -> ways.add(other));
+    }
+    if (ways.size() > 1) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "you can act for %s, and count only once: choose one with --for NAME"
+              .formatted(SafeText.line(String.join(" or ", ways))));
+    }
+    principal = ways.isEmpty() ? name() : ways.get(0);
+    return resolved(typed);
+  }
+
+  /** Returns the request if the principal's inbox has it, and the principal may approve it. */
+  private Optional<VerifiedRequest> approvable(String typed) throws InterruptedException {
+    try {
+      return Optional.of(resolved(typed))
+          .filter(asked -> Authority.isEntitled(ring, principal, asked.signed().request()));
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND && !e.refused()) {
+        throw e;
+      }
+    } catch (CommandFailure e) {
+      if (e.exit() != ExitCode.REMOTE) {
+        throw e;
+      }
+    }
+    return Optional.empty();
   }
 
   OwnHand hand() {
@@ -150,7 +253,7 @@ final class Approver implements AutoCloseable {
     if (!Hex.spells(id, ID_OCTETS)) {
       throw new EvidenceException("request:id", "the coordinator lists a malformed request id");
     }
-    ChainedView answer = inbox.showWithChains(id);
+    ChainedView answer = inbox().showWithChains(id);
     InboxView shown = answer.shown();
     VerifiedRequest asked =
         new VerifiedRequest(
@@ -161,14 +264,14 @@ final class Approver implements AutoCloseable {
 
   /** Fetches a request's document and verifies its hash. */
   Octets content(VerifiedRequest asked) throws InterruptedException {
-    Octets content = inbox.content(asked.signed().id().hex());
+    Octets content = inbox().content(asked.signed().id().hex());
     asked.signed().requireContent(content.toByteArray());
     return content;
   }
 
   /** Fetches the newest CRL of a request's key, unverified. */
   Optional<Octets> newestCrl(VerifiedRequest asked) throws InterruptedException {
-    return inbox.newestCrl(asked.signed().id().hex());
+    return inbox().newestCrl(asked.signed().id().hex());
   }
 
   @Override

@@ -17,12 +17,13 @@ import picocli.CommandLine.Parameters;
       "Example: countersign refuse REQUEST --reason 'wrong draft' --card ada.card"
           + " --connection local.connection",
       "Exit codes: 0 refused; 1 local error; 2 coordinator unreachable or no such"
-          + " request; 3 too late, or your card is not accepted; 6 the data shown does not match"
+          + " request; 3 too late, or your card is not accepted; 4 more delegates must sign; 6 the data shown does not match"
           + " the signed request."
     },
     mixinStandardHelpOptions = true)
 public final class RefuseCommand implements Callable<Integer> {
   @Mixin private ApproverOptions options = new ApproverOptions();
+  @Mixin private ForOption behalf = new ForOption();
 
   @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";
@@ -36,6 +37,6 @@ public final class RefuseCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    return Decisions.dissent(options, request, Dissent.REFUSE, reason);
+    return Decisions.dissent(options, behalf, request, Dissent.REFUSE, reason);
   }
 }

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.agent.internal.delegation.Authority;
 import io.countersign.deploy.review.internal.Members;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
@@ -19,29 +20,33 @@ import java.util.stream.Collectors;
 /**
  * The approval sheet: the facts that this machine verified, followed by the coordinator's claims.
  *
+ * @param agent the approver in whose name the decision is made
+ * @param authority present if the person acts for that approver
  * @param follows by device, the verified approvers whom this person's approval follows
  */
 record Sheet(
     Ring ring,
     String agent,
+    Optional<Authority> authority,
     Approver.VerifiedRequest asked,
     Optional<Review> review,
     Map<String, List<String>> follows) {
 
   static Sheet of(Approver person, Approver.VerifiedRequest asked) {
-    return new Sheet(person.ring(), person.name(), asked, Optional.empty(), Map.of());
+    return new Sheet(
+        person.ring(), person.principal(), person.authority(), asked, Optional.empty(), Map.of());
   }
 
   Sheet showing(Review content) {
-    return new Sheet(ring, agent, asked, Optional.of(content), follows);
+    return new Sheet(ring, agent, authority, asked, Optional.of(content), follows);
   }
 
   Sheet following(Map<String, List<String>> predecessors) {
-    return new Sheet(ring, agent, asked, review, predecessors);
+    return new Sheet(ring, agent, authority, asked, review, predecessors);
   }
 
   Sheet about(Approver.VerifiedRequest later) {
-    return new Sheet(ring, agent, later, review, follows);
+    return new Sheet(ring, agent, authority, later, review, follows);
   }
 
   RequestSummary summary() {
@@ -54,6 +59,12 @@ record Sheet(
         .ifPresent(name -> lines.add("linked to " + name + ", who controls that requester"));
     review.ifPresent(content -> lines.addAll(content.lines()));
     warnings().forEach(warning -> lines.add("WARNING   " + warning));
+    authority.ifPresent(
+        right ->
+            lines.add(
+                "acting    "
+                    + right.acting().text()
+                    + (right.need() > 1 ? "; " + right.need() + " delegates must sign" : "")));
     if (!follows.isEmpty()) {
       lines.add("signs for " + String.join(", ", follows.keySet()));
     }
@@ -88,6 +99,7 @@ record Sheet(
   ObjectNode json() {
     ObjectNode json = json(summary()).put("requesterPerson", linkedPerson().orElse(""));
     review.ifPresent(content -> json.putPOJO("content", content));
+    authority.ifPresent(right -> json.put("for", agent).put("acting", right.acting().text()));
     return json.putPOJO("warnings", warnings())
         .putPOJO("follows", follows)
         .putPOJO("unlocks", unlocks())
@@ -103,6 +115,7 @@ record Sheet(
     return ring.registrations(agent).stream()
         .map(Ring.Agent::device)
         .filter(asked.offers()::containsKey)
+        .filter(device -> authority.filter(Authority::isPlain).isEmpty())
         .toList();
   }
 

@@ -16,12 +16,13 @@ import picocli.CommandLine.Parameters;
           + " afterwards.",
       "Example: countersign withdraw REQUEST --card ada.card" + " --connection local.connection",
       "Exit codes: 0 withdrawn; 1 local error; 2 coordinator unreachable or no such"
-          + " request; 3 too late, nothing to withdraw, or your card is not accepted; 6 the data"
+          + " request; 3 too late, nothing to withdraw, or your card is not accepted; 4 more delegates must sign; 6 the data"
           + " shown does not match the signed request."
     },
     mixinStandardHelpOptions = true)
 public final class WithdrawCommand implements Callable<Integer> {
   @Mixin private ApproverOptions options = new ApproverOptions();
+  @Mixin private ForOption behalf = new ForOption();
 
   @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";
@@ -31,6 +32,6 @@ public final class WithdrawCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    return Decisions.dissent(options, request, Dissent.WITHDRAW, reason);
+    return Decisions.dissent(options, behalf, request, Dissent.WITHDRAW, reason);
   }
 }

@@ -1,0 +1,46 @@
+package io.countersign.deploy.cli.internal.policy;
+
+import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.DelegationIds;
+import io.countersign.protocol.evidence.RingChange;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign admin revoke-delegation}: revokes a delegation by a record. */
+@Command(
+    name = "revoke-delegation",
+    description = {
+      "End someone's delegation without their card.",
+      "The person's own 'countersign card revoke-delegation' needs no approvals.",
+      "Example: countersign admin revoke-delegation 7c21",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+public final class EndDelegationCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
+
+  @Parameters(paramLabel = "ID", description = "The delegation's id, or a unique prefix of it.")
+  private String id = "";
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      String whole =
+          id.matches("[0-9a-f]{64}")
+              ? id
+              : DelegationIds.one(id, updater.session().api().delegations(), DelegationView::id)
+                  .id();
+      return updater.apply(
+          ring ->
+              RingChange.of(ring).policy(policy -> policy.delegations(all -> all.revoke(whole))),
+          "delegation " + whole + " is revoked");
+    }
+  }
+}

@@ -1,0 +1,244 @@
+package io.countersign.deploy.client.internal;
+
+import io.countersign.agent.ApproverCard;
+import io.countersign.agent.CardException;
+import io.countersign.agent.internal.delegation.Authority;
+import io.countersign.agent.internal.delegation.DeskCalls;
+import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.agent.internal.delegation.DeskClient;
+import io.countersign.agent.internal.held.HeldCard;
+import io.countersign.client.ClientException;
+import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.client.Inbox;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Delegations;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
+import io.countersign.protocol.evidence.internal.delegation.Revocation;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * Everything that one card does with delegations and roles, without a terminal. A node's refusal is
+ * a {@link ClientException} with status 403, and a local one an {@link EvidenceException}.
+ *
+ * @param inbox the card's own
+ */
+public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSource clock) {
+  private static final int NONCE_BYTES = 16;
+  private static final int BAD_REQUEST = 400;
+  private static final int FORBIDDEN = 403;
+
+  @FunctionalInterface
+  private interface DeskCall<T> {
+    T on(DeskClient desk) throws InterruptedException;
+  }
+
+  /** Returns the client of the desk at a node's service. */
+  public static DeskClient desk(Ring ring, HeldAt at) {
+    HeldConnection connection = new HeldConnection(at);
+    return new DeskClient(
+        ring,
+        at.node(),
+        (path, json) -> {
+          try {
+            return connection.post(path, json);
+          } catch (ClientException e) {
+            throw e.status() == BAD_REQUEST
+                ? new ClientException(e.code(), FORBIDDEN, String.valueOf(e.getMessage()))
+                : e;
+          }
+        });
+  }
+
+  /** Returns the people and roles for whom the coordinator says that this card may act now. */
+  public List<String> principals() throws InterruptedException {
+    return listed().stream()
+        .filter(view -> view.empowers(card.name()))
+        .map(DelegationView::principal)
+        .distinct()
+        .toList();
+  }
+
+  /** Verifies this card's right to act for a principal on a request. */
+  public Authority authority(String principal, SigningRequest request) throws InterruptedException {
+    List<String> certificates =
+        listed().stream()
+            .filter(view -> view.principal().equals(principal) && view.empowers(card.name()))
+            .map(DelegationView::certificate)
+            .toList();
+    return Authority.choose(ring, card.name(), principal, certificates, request, clock.instant());
+  }
+
+  /** Signs this card's statement and submits it to the node that has the key. */
+  public Outcome act(Authority authority, String act, SignedRequest signed, DeskCalls.Matter matter)
+      throws InterruptedException {
+    String statement = authority.statement(card, act, signed, clock.instant());
+    return atNode(authority.acting().principal(), desk -> desk.act(card, statement, matter));
+  }
+
+  /** Passes a role's key on to its current holders, and returns their names. */
+  public List<String> share(String role) throws InterruptedException {
+    if (ring.policy().delegations().role(role).isEmpty()) {
+      throw new EvidenceException(
+          "delegation:role",
+          "ring %s has no role '%s': see 'countersign card delegations'"
+              .formatted(ring.name(), Name.printable(role)));
+    }
+    return atNode(role, desk -> desk.share(card, role));
+  }
+
+  /** Drafts and checks a certificate of this card that starts now. Nothing is signed. */
+  public DelegationCertificate draft(
+      boolean plain, List<String> to, int need, Instant until, List<String> keys, int count)
+      throws InterruptedException {
+    if (!plain && !(card instanceof HeldCard)) {
+      throw new EvidenceException(
+          "delegation:card",
+          "only a card whose key is held at a node can sign while you are away: add --plain, so that one delegate signs with their own card");
+    }
+    byte[] nonce = new byte[NONCE_BYTES];
+    new SecureRandom().nextBytes(nonce);
+    Instant now = clock.instant();
+    DelegationCertificate terms =
+        new DelegationCertificate(
+            DelegationCertificate.VERSION,
+            ring.genesis().hex(),
+            card.name(),
+            card.serial(),
+            plain ? DelegationCertificate.PLAIN : DelegationCertificate.SUBSTITUTION,
+            to.stream().map(name -> DelegationCertificate.Delegate.of(ring, name)).toList(),
+            need,
+            now.getEpochSecond(),
+            until.getEpochSecond(),
+            keys,
+            count,
+            HexFormat.of().formatHex(nonce));
+    terms.requireAcceptable(ring, now);
+    listed().stream()
+        .filter(view -> view.empowers(card.name()) && !view.certificate().isEmpty())
+        .forEach(view -> terms.requireNoLoop(DelegationCertificate.read(view.certificate())));
+    return terms;
+  }
+
+  /**
+   * Signs a draft and registers it. A substitution is installed at one node only, so that one place
+   * keeps its count, and is removed there again if the coordinator refuses it.
+   */
+  public DelegationView issue(DelegationCertificate terms) throws InterruptedException {
+    if (terms.kind().equals(DelegationCertificate.PLAIN)) {
+      return inbox.delegate(terms.sign(card::sign));
+    }
+    String certificate = install((HeldCard) card, terms);
+    try {
+      return inbox.delegate(certificate);
+    } catch (ApiException e) {
+      if (e.refused()) {
+        destroyCopy(revocation(terms));
+      }
+      throw e;
+    }
+  }
+
+  private String install(HeldCard held, DelegationCertificate terms) {
+    List<CardException> failures = new ArrayList<>();
+    for (String node : ring.policy().delegations().nodesOf(card.name())) {
+      try {
+        return new String(held.delegate(node, Json.write(terms)), StandardCharsets.US_ASCII);
+      } catch (CardException e) {
+        failures.add(e);
+        if (!(e.getCause() instanceof IOException)) {
+          break;
+        }
+      }
+    }
+    throw failures.isEmpty() ? noNode(card.name()) : failures.get(0);
+  }
+
+  /** Returns the certificates that this card's holder has issued and that have not ended. */
+  public List<DelegationCertificate> issued() throws InterruptedException {
+    return listed().stream()
+        .filter(view -> view.principal().equals(card.name()) && !view.certificate().isEmpty())
+        .map(view -> DelegationCertificate.read(view.certificate()))
+        .toList();
+  }
+
+  /** Revokes a certificate at the coordinator, which stops its use, and then at its node. */
+  public DelegationView revoke(DelegationCertificate terms) throws InterruptedException {
+    String revocation = revocation(terms);
+    DelegationView view = inbox.revokeDelegation(revocation);
+    if (terms.kind().equals(DelegationCertificate.SUBSTITUTION)) {
+      destroyCopy(revocation);
+    }
+    return view;
+  }
+
+  private String revocation(DelegationCertificate terms) {
+    return Revocation.of(terms, clock.instant()).sign(card.serial(), card::sign);
+  }
+
+  private void destroyCopy(String revocation) throws InterruptedException {
+    try {
+      boolean unused =
+          atNode(
+              card.name(),
+              desk -> {
+                desk.revoke(revocation);
+                return true;
+              });
+    } catch (ClientException e) {
+      if (!e.code().equals(DeskCalls.UNKNOWN)) {
+        throw new ClientException(
+            e.code(),
+            e.status(),
+            "the delegation cannot be used, but its node still has a copy of the key: "
+                + e.getMessage());
+      }
+    }
+  }
+
+  private List<DelegationView> listed() throws InterruptedException {
+    return ring.formatVersion() < AccessPolicy.RECORD_VERSION ? List.of() : inbox.delegations();
+  }
+
+  /** Tries the principal's nodes until one has the copy. A node that is down may be that one. */
+  private <T> T atNode(String principal, DeskCall<T> call) throws InterruptedException {
+    Delegations all = ring.policy().delegations();
+    List<ClientException> failures = new ArrayList<>();
+    for (String node : all.nodesOf(principal)) {
+      if (ring.revokes(node)) {
+        continue;
+      }
+      try {
+        return call.on(desk(ring, HeldAt.of(ring, node, all.address(node).orElseThrow())));
+      } catch (ClientException e) {
+        if (e.status() != 0 && !e.code().equals(DeskCalls.UNKNOWN)) {
+          throw e;
+        }
+        failures.add(e);
+      }
+    }
+    throw failures.stream()
+        .min(Comparator.comparingInt(ClientException::status))
+        .orElseThrow(() -> noNode(principal));
+  }
+
+  private static EvidenceException noNode(String principal) {
+    return new EvidenceException(
+        "delegation:node",
+        "no node in force holds the key of " + principal + ": tell your administrator");
+  }
+}
