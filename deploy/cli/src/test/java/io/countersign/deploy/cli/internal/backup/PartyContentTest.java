@@ -1,0 +1,43 @@
+package io.countersign.deploy.cli.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.protocol.internal.io.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PartyContentTest {
+  @TempDir private Path folder = Path.of("");
+
+  @Test
+  void aBackupLeavesOutHeldKeys() throws IOException {
+    for (String name : List.of("log", "vault")) {
+      Files.createDirectory(folder.resolve(name), DurableFiles.PRIVATE_DIRECTORY);
+    }
+    for (String name :
+        List.of("ring.jws", "id.pem", "ecdh.pem", "tls.p12", "pass", "vault/a.key", "log/1")) {
+      DurableFiles.create(folder.resolve(name), new byte[] {'x'});
+    }
+    String settings =
+        """
+        version = 1, ring = local, node = vault, role = agents, cards = [], log = log
+        record { file = ring.jws, sha256 = "%s" }
+        listen { host = "127.0.0.1", port = 25520 }
+        identity = id.pem, agreement = ecdh.pem
+        tls { keystore = tls.p12, passphrase-file = pass }
+        held-keys { listen { host = "127.0.0.1", port = 7443 }, folder = vault }
+        """;
+    Path conf = Files.writeString(folder.resolve("node.conf"), settings.formatted("0".repeat(64)));
+
+    List<String> names = new ArrayList<>();
+    PartyContent.of(conf, NodeConfigReader.read(conf)).visit((name, content) -> names.add(name));
+
+    assertThat(names).contains("log/1").noneMatch(name -> name.endsWith("a.key"));
+  }
+}
