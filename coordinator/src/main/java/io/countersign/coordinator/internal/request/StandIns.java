@@ -5,16 +5,13 @@ import io.countersign.coordinator.internal.delegation.DelegationViews;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.evidence.internal.Roster;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -91,34 +88,14 @@ record StandIns(Quorum quorum, DelegationBook book, Instant now) {
 
   /**
    * Returns the number of roles among some approvers that cannot count together with the rest,
-   * because each role needs a holder of its own. This is a maximum bipartite matching.
+   * because each role needs a holder of its own.
    *
    * @param taken people who are not available as holders
    */
   int surplus(Collection<String> approvers, Set<String> taken) {
-    Set<String> busy = new HashSet<>(taken);
-    busy.addAll(approvers);
-    Map<String, List<String>> holders = new LinkedHashMap<>();
-    approvers.stream().filter(this::isRole).forEach(role -> holders.put(role, holders(role, busy)));
-    Map<String, String> roleOf = new HashMap<>();
-    for (String role : holders.keySet()) {
-      boolean unused = assign(role, holders, roleOf, new HashSet<>());
-    }
-    return holders.size() - roleOf.size();
-  }
-
-  private static boolean assign(
-      String role,
-      Map<String, List<String>> holders,
-      Map<String, String> roleOf,
-      Set<String> seen) {
-    for (String holder : holders.getOrDefault(role, List.of())) {
-      String other = roleOf.get(holder);
-      if (seen.add(holder) && (other == null || assign(other, holders, roleOf, seen))) {
-        roleOf.put(holder, role);
-        return true;
-      }
-    }
-    return false;
+    List<String> free = approvers.stream().flatMap(role -> holders(role, taken).stream()).toList();
+    return approvers.size()
+        - Roster.of(quorum.ring().configuration())
+            .distinct(approvers, holder -> free.contains(holder.name()));
   }
 }

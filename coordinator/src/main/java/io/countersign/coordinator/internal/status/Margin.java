@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.status;
 import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.Roster;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.util.List;
 
@@ -44,16 +45,22 @@ public record Margin(String key, int epoch, int spare, List<String> needed) {
             .filter(device -> device.state().equals("up") && device.keys().contains(share))
             .map(StatusView.DeviceView::name)
             .filter(device -> key.indexOf(device).isPresent())
-            .filter(device -> approvers(status, key, device, without) >= ring.quorum(key, device))
+            .filter(
+                device -> approvers(status, ring, key, device, without) >= ring.quorum(key, device))
             .count();
     return (int) able - key.record().threshold();
   }
 
-  private static long approvers(StatusView status, Ring.KeySet key, String device, String without) {
-    return status.agents().stream()
-        .filter(agent -> agent.device().equals(device) && agent.state().equals("up"))
-        .filter(agent -> agent.keys().contains(key.name()) && !agent.name().equals(without))
-        .count();
+  private static int approvers(
+      StatusView status, Ring ring, Ring.KeySet key, String device, String without) {
+    List<String> names =
+        status.agents().stream()
+            .filter(agent -> agent.device().equals(device) && agent.state().equals("up"))
+            .filter(agent -> agent.keys().contains(key.name()) && !agent.name().equals(without))
+            .map(StatusView.AgentView::name)
+            .toList();
+    return Roster.of(ring.configuration())
+        .distinct(names, holder -> !holder.name().equals(without));
   }
 
   /** Returns true if the key can bear any single loss. */

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.util.List;
@@ -52,6 +54,19 @@ class MarginTest {
     assertThat(margin(ring, "agent-1-1").text())
         .isEqualTo("one more loss and key main cannot sign");
     assertThat(margin(ring, "agent-1-1", ring.swa().device(2).name()).spare()).isEqualTo(-1);
+  }
+
+  @Test
+  void aPersonAndTheirRoleCountOnce() {
+    TestPeople people = new TestPeople(RING);
+    Ring ring = RING.freshRing();
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    List<String> all = List.of("device-1", "device-2", "device-3");
+    people.take(
+        ring, new TestDelegation(people, ring).addRole(RingChange.of(ring), "desk", all, "bo"));
+
+    assertThat(margin(ring, "ada").needed()).containsExactly("bo", "cy");
+    assertThat(margin(ring, "ada", "cy").spare()).isNegative();
   }
 
   @Test

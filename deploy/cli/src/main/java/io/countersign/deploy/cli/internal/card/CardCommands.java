@@ -9,6 +9,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.inbox.DelegateCommand;
+import io.countersign.deploy.cli.internal.inbox.DelegationsCommand;
 import io.countersign.deploy.cli.internal.inbox.RevokeDelegationCommand;
 import io.countersign.deploy.cli.internal.inbox.ShareRoleCommand;
 import io.countersign.deploy.cli.internal.options.CardOptions;
@@ -51,6 +52,7 @@ import picocli.CommandLine.Parameters;
       UnlockCardCommand.class,
       DestroyCommand.class,
       DelegateCommand.class,
+      DelegationsCommand.class,
       RevokeDelegationCommand.class,
       ShareRoleCommand.class
     },

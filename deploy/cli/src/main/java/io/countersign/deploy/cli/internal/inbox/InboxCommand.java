@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.inbox;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.OutputFile;
@@ -87,9 +88,11 @@ public final class InboxCommand implements Callable<Integer> {
     List<ObjectNode> entries = new ArrayList<>();
     List<String> failed = new ArrayList<>();
     int verified = 0;
+    Seats seats = new Seats(person.name(), person.ring(), DelegationsCommand.of(person));
     for (RequestView view : person.inbox().list()) {
       RequestSummary summary = RequestSummary.of(view, person.name(), person.ring());
-      if (!all && (view.over() || !summary.decision().equals(RequestSummary.OPEN))) {
+      List<DelegationView> others = seats.forOthers(view);
+      if (!all && !seats.awaitsOwn(view) && others.isEmpty()) {
         continue;
       }
       boolean verify = !view.over() && verified < MOST_VERIFIED;
@@ -106,7 +109,13 @@ public final class InboxCommand implements Callable<Integer> {
         }
       }
       lines.add(summary.line() + (verify ? "" : " (not verified)"));
-      entries.add(Sheet.json(summary).put("verified", verify));
+      others.forEach(
+          one ->
+              lines.add(
+                  SafeText.line("  decide with --for " + one.principal() + ": " + one.text())));
+      ObjectNode entry = Sheet.json(summary).put("verified", verify);
+      entries.add(
+          entry.putPOJO("for", others.stream().map(DelegationView::principal).distinct().toList()));
     }
     boolean rehearsal = awaitsRehearsal(person);
     if (rehearsal) {
@@ -118,11 +127,17 @@ public final class InboxCommand implements Callable<Integer> {
       result.put("requests", entries);
       result.put("failed", failed);
       result.put("rehearsal", rehearsal);
+      result.put("delegations", seats.delegations());
       Console.json(result);
     } else if (lines.isEmpty() && failed.isEmpty()) {
       Console.say("no requests are waiting for " + person.name());
     } else {
       lines.forEach(Console::print);
+    }
+    if (!options.json()) {
+      seats.delegations().stream()
+          .filter(one -> one.state().equals(DelegationView.ACTIVE))
+          .forEach(one -> Console.say(SafeText.line("in force: " + one.text())));
     }
     return failed.isEmpty() ? ExitCode.DONE : ExitCode.INTEGRITY;
   }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /**
  * The result for one share or card.
  *
- * @param kind {@code device}, {@code machine} or {@code person}
+ * @param kind {@code device}, {@code machine}, {@code person} or {@code role}
  * @param share {@code key/family}; empty for a card
  * @param state one of an {@link Answer}, or {@link #WRONG}
  * @param text what was tested, or the cause and the next step

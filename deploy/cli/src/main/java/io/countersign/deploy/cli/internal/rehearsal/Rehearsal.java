@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * One run of a rehearsal. The record decides who is asked and verifies each answer; the
@@ -82,6 +83,16 @@ public final class Rehearsal {
     devices.forEach(device -> queues.add(new Queue(shares(device))));
     Round round = new Round(session.config().folder().resolve("rehearsal.seed"));
     for (String agent : approvers(devices)) {
+      if (ring.policy().delegations().role(agent).isPresent()) {
+        findings.add(
+            new Finding(
+                "role",
+                agent,
+                "",
+                Answer.LOCKED,
+                "not proved: only a holder's decision opens its key"));
+        continue;
+      }
       boolean person = isPerson(agent);
       Octets seed = person ? round.seed(Instant.now()) : Round.random();
       queues.add(new Queue(List.of(card(agent, person, seed))));
@@ -150,9 +161,15 @@ public final class Rehearsal {
         .flatMap(device -> ring.agentsOf(device).stream())
         .filter(agent -> !ring.revokes(agent))
         .filter(agent -> keys.stream().anyMatch(key -> agent.keys().contains(key.name())))
-        .map(Ring.Agent::name)
+        .flatMap(agent -> Stream.concat(Stream.of(agent.name()), holders(agent.name())))
         .distinct()
         .toList();
+  }
+
+  private Stream<String> holders(String role) {
+    return ring.policy().delegations().role(role).stream()
+        .flatMap(one -> one.holders().stream())
+        .filter(holder -> !ring.revokes(holder));
   }
 
   private boolean isPerson(String name) {

@@ -5,12 +5,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.status.Margin;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.backup.Copies;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.DelegationText;
 import io.countersign.deploy.cli.internal.session.RecordSync;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -53,11 +55,16 @@ public final class StatusCommand implements Callable<Integer> {
           PolicyDetails.exist(session.ring()) && status.halted().isEmpty()
               ? session.api().custody().orders()
               : List.of();
+      List<DelegationView> delegations =
+          PolicyDetails.exist(session.ring()) && status.halted().isEmpty()
+              ? session.api().delegations()
+              : List.of();
       if (options.json()) {
         ObjectNode tree = json(status, session.ring(), orders);
         Console.json(
             PolicyDetails.exist(session.ring())
                 ? tree.putPOJO("locks", locks.shares())
+                    .putPOJO("delegations", delegations)
                     .putPOJO("copies", Copies.views(session.ring()))
                 : tree);
       } else {
@@ -65,6 +72,10 @@ public final class StatusCommand implements Callable<Integer> {
         if (!locks.shares().isEmpty()) {
           Console.print("locks");
           LockText.lines(locks, session.ring()).forEach(line -> Console.print("  " + line));
+        }
+        if (!delegations.isEmpty()) {
+          Console.print("delegations");
+          delegations.forEach(one -> Console.print("  " + DelegationText.line(one)));
         }
         Copies.statusLines(session.ring()).forEach(Console::print);
         if (session.config().coordinators().size() > 1) {

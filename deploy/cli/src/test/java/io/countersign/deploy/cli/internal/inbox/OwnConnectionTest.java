@@ -7,9 +7,11 @@ import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.internal.history.DiffCommand;
 import io.countersign.deploy.cli.internal.history.HistoryCommand;
+import io.countersign.deploy.cli.internal.session.DelegationText;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Inbox;
 import io.countersign.deploy.client.internal.CardConnection;
@@ -28,6 +30,7 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -98,6 +101,7 @@ class OwnConnectionTest {
   @BeforeEach
   void serve() throws IOException {
     server = new FakeCoordinator(MADE.tls(TestRing.COORDINATOR), List.of(MADE.text(), handOver));
+    server.put("/v1/inbox/delegations", new DelegationView.Listing(List.of()));
     Files.writeString(home.resolve("ring.connection"), file(server).text());
     ring.take(ring.next(handOver));
     show(request.request().name(), Map.of());
@@ -149,6 +153,37 @@ class OwnConnectionTest {
     assertThat(run(new CommandLine(new HistoryCommand()))).isZero();
     assertThat(run(new CommandLine(new DiffCommand()), "0", "1", "--format", "json")).isZero();
     assertThat(run(new CommandLine(new DiffCommand()), "0", "2")).isEqualTo(1);
+  }
+
+  @Test
+  void listsDelegationsAndTheRequestsThatWaitUnderThem() {
+    String text = "ada for bob, until 6 January 2027";
+    String certificate =
+        new TestDelegation(PEOPLE, ring).plain("bob", "ada", Instant.parse("2027-01-06T12:00:00Z"));
+    DelegationView view =
+        new DelegationView(
+            "7c21".repeat(16),
+            "plain",
+            "bob",
+            List.of("ada"),
+            1,
+            1,
+            2,
+            List.of(),
+            0,
+            "active",
+            text,
+            certificate);
+    server.put("/v1/inbox/delegations", new DelegationView.Listing(List.of(view)));
+    server.put("/v1/inbox", Map.of("requests", List.of(view(request.request().name()))));
+
+    assertThat(run("inbox")).isZero();
+    assertThat(run("inbox", "--format", "json")).isZero();
+    assertThat(run(new CommandLine(new DelegationsCommand()))).isZero();
+    assertThat(new Seats("ada", ring, List.of(view)).forOthers(view("any"))).containsExactly(view);
+    assertThat(new Seats("cy", ring, List.of(view)).forOthers(view("any"))).isEmpty();
+    assertThat(DelegationText.line(view))
+        .isEqualTo("7c217c217c21  active   " + text + " (plain; all keys but the admin key)");
   }
 
   @Test
