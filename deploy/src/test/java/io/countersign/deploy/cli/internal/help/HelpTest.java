@@ -67,10 +67,10 @@ class HelpTest {
     Path script =
         Files.writeString(directory.resolve("completion"), process(0, "completion", "bash"));
     String complete =
-        "source \"$0\"; COMP_LINE='countersign admin rev'; COMP_WORDS=($COMP_LINE);"
+        "source \"$0\"; COMP_LINE='countersign admin add-ag'; COMP_WORDS=($COMP_LINE);"
             + " COMP_CWORD=2; _complete_countersign; echo \"${COMPREPLY[@]}\"";
 
-    assertThat(run(0, List.of("bash", "-c", complete, script.toString()))).isEqualTo("revoke\n");
+    assertThat(run(0, List.of("bash", "-c", complete, script.toString()))).isEqualTo("add-agent\n");
     assertThat(process(0, "completion", "zsh")).contains("bashcompinit");
     assertThat(process(1, "completion", "fish")).contains("bash, zsh");
   }
