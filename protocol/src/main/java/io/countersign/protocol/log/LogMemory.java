@@ -24,4 +24,23 @@ public interface LogMemory {
    *     segment
    */
   Optional<Stream<LogRecord>> records(Instant now);
+
+  /** Returns one memory that feeds and saves both this and another. */
+  default LogMemory and(LogMemory other) {
+    LogMemory first = this;
+    return new LogMemory() {
+      @Override
+      public void accept(LogRecord record) {
+        first.accept(record);
+        other.accept(record);
+      }
+
+      @Override
+      public Optional<Stream<LogRecord>> records(Instant now) {
+        return first
+            .records(now)
+            .flatMap(own -> other.records(now).map(more -> Stream.concat(own, more)));
+      }
+    };
+  }
 }

@@ -121,6 +121,11 @@ record Copy(
     return new Copy(v, principal, serial, certificate, enrolment, key, all, ended, last);
   }
 
+  /** Returns the id of the request that {@link #last} answers. */
+  String lastRequest() {
+    return used.isEmpty() ? "" : used.get(used.size() - 1);
+  }
+
   boolean isUsedUp() {
     return count() > 0 && used.size() >= count();
   }

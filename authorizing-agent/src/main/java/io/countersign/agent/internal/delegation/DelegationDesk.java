@@ -36,7 +36,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   /** The most certificates of one person that have a copy of the key at a time. */
   private static final int MAX_OPEN = 16;
 
-  private static final int MAX_HOLDERS = 64;
+  private static final int MAX_HOLDERS = 32;
   private static final Duration TIDY_EVERY = Duration.ofHours(1);
 
   /** The node around the desk. Its methods must not lock the {@link HeldKeyService}. */
@@ -54,15 +54,21 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   private final String node;
   private final Ring current;
   private final DeskFolder folder;
+  private final DeskHistory history;
   private final Host host;
   private final InstantSource clock;
   private final Copies copies;
   private Instant tidied = Instant.EPOCH;
 
-  public DelegationDesk(String node, Ring ring, Path folder, Host host, InstantSource clock) {
+  /**
+   * @param history must receive every entry of the node's audit log
+   */
+  public DelegationDesk(
+      String node, Ring ring, Path folder, DeskHistory history, Host host, InstantSource clock) {
     this.node = node;
     this.current = ring;
     this.folder = new DeskFolder(folder);
+    this.history = history;
     this.host = host;
     this.clock = clock;
     this.copies = new Copies(node);
@@ -133,6 +139,11 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
     Ring ring = current.snapshot();
     Statement said = Statement.read(call.statement());
     Copy copy = copy(said.principal(), said.certificate(), ring);
+    // The last use may be in the log only, after a crash or a rollback. Then it can be repeated.
+    require(
+        copy.hasEnded() || !copy.isUsedUp() || copy.used().contains(said.request()),
+        "delegation:ended",
+        "the delegation of " + copy.principal() + " " + usedUp(copy));
     if (!isLastUse(copy, said)) {
       requireInForce(copy);
     }
@@ -162,10 +173,14 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
         copy, said.agent(), call.key(), ring, key -> use(motion, ballot, statements, key));
   }
 
+  private static String usedUp(Copy copy) {
+    return "is used up: its count was " + copy.used().size();
+  }
+
   private static boolean isLastUse(Copy copy, Statement said) {
     return copy.last().signers().contains(said.agent())
         && said.act().equals(Statement.APPROVE)
-        && copy.used().indexOf(said.request()) == copy.used().size() - 1;
+        && copy.lastRequest().equals(said.request());
   }
 
   private Outcome use(Motion motion, Ballot ballot, List<String> statements, ClearKey key) {
@@ -186,10 +201,14 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
                     outcome.signed().size()))));
     if (motion.approves() && !outcome.signed().isEmpty()) {
       folder.write(copy, ballot.asApproved());
-      copy = copy.counting(ballot.request());
+      Copy counted = copy.counting(ballot.request());
+      if (!counted.equals(copy)) {
+        host.audit(DeskHistory.counted(copy.terms().orElseThrow(), ballot.request()));
+      }
+      copy = counted;
     }
-    if (copy.isUsedUp()) {
-      end(copy, "is used up: its count was " + copy.used().size(), outcome);
+    if (copy.isUsedUp() && motion.approves() && copy.lastRequest().equals(ballot.request())) {
+      end(copy, usedUp(copy), outcome);
     } else {
       folder.write(copies.wrap(copy, key, copy.people(motion.ring()), motion.ring()));
     }
@@ -309,6 +328,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   private Copy copy(String principal, String certificate, Ring ring) {
     return folder
         .copy(DeskCalls.copyId(principal, certificate))
+        .map(history::completed)
         .map(copy -> endIfDue(copy, ring))
         .orElseThrow(
             () ->
@@ -319,6 +339,9 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   }
 
   private Copy endIfDue(Copy copy, Ring ring) {
+    if (!copy.hasEnded() && copy.terms().filter(history::hasLostCount).isPresent()) {
+      return end(copy, "ended when a rollback of the node's disk lost its count", Outcome.NOTHING);
+    }
     return copy.hasEnded()
         ? copy
         : copy.due(ring, clock.instant())

@@ -5,7 +5,8 @@
  *   <li>{@link DelegationDesk} serves the calls of {@link DeskCalls}, which {@link DeskClient}
  *       makes. {@link Authority} is the right under which a person acts for another.
  *   <li>A {@code Copy} is a wrapped key, which {@code Copies} opens and wraps. A {@code Ballot} has
- *       the delegates' statements on one request. {@code DeskFolder} stores both.
+ *       the delegates' statements on one request. {@code DeskFolder} stores both, and {@link
+ *       DeskHistory} has the counts from the audit log.
  * </ul>
  */
 @NullMarked

@@ -32,24 +32,6 @@ public final class HeldHistory implements LogMemory {
     return Optional.of(all.stream().map(state -> LogRecord.of(now, state.entry())));
   }
 
-  /** Returns one memory that feeds and saves both this and another. */
-  public LogMemory and(LogMemory other) {
-    return new LogMemory() {
-      @Override
-      public void accept(LogRecord record) {
-        other.accept(record);
-        HeldHistory.this.accept(record);
-      }
-
-      @Override
-      public Optional<Stream<LogRecord>> records(Instant now) {
-        return other
-            .records(now)
-            .map(first -> Stream.concat(first, HeldHistory.this.records(now).orElseThrow()));
-      }
-    };
-  }
-
   synchronized Optional<KeyState> state(String serial) {
     return Optional.ofNullable(states.get(serial));
   }

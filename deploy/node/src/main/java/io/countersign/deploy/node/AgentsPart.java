@@ -11,6 +11,7 @@ import io.countersign.agent.Card;
 import io.countersign.agent.HostedAgent;
 import io.countersign.agent.PinFile;
 import io.countersign.agent.internal.CardLocation;
+import io.countersign.agent.internal.delegation.DeskHistory;
 import io.countersign.agent.internal.held.HeldHistory;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
@@ -93,7 +94,8 @@ final class AgentsPart implements NodePart {
     AgentSetup.requireFitting(config.node(), keys.ring(), keys.identity(), seats, people);
     ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock);
     HeldHistory held = new HeldHistory();
-    LogMemory memory = held.and(history);
+    DeskHistory desk = new DeskHistory();
+    LogMemory memory = history.and(held).and(desk);
     RecordMark records = new RecordMark();
     NodeLog log =
         NodeLog.open(
@@ -111,7 +113,8 @@ final class AgentsPart implements NodePart {
     if (agents.heldKeys().isPresent()) {
       part.heldKeys =
           Optional.of(
-              new HeldKeysPart(config.node(), agents.heldKeys().get(), keys, log, held, clock));
+              new HeldKeysPart(
+                  config.node(), agents.heldKeys().get(), keys, log, held, desk, clock));
     }
     return part;
   }

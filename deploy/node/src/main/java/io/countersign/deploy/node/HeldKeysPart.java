@@ -3,6 +3,7 @@ package io.countersign.deploy.node;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.delegation.DelegationDesk;
 import io.countersign.agent.internal.delegation.DeskCalls;
+import io.countersign.agent.internal.delegation.DeskHistory;
 import io.countersign.agent.internal.held.ClearKey;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.agent.internal.held.HeldHistory;
@@ -49,6 +50,7 @@ final class HeldKeysPart implements AutoCloseable {
       NodeKeys keys,
       NodeLog log,
       HeldHistory history,
+      DeskHistory counts,
       Clock clock)
       throws IOException {
     HeldFolder folder = new HeldFolder(config.folder());
@@ -67,7 +69,9 @@ final class HeldKeysPart implements AutoCloseable {
                   clock,
                   CardLocation.KEY_BITS));
       Path copies = config.folder().resolve("delegations");
-      desk = new DelegationDesk(node, keys.ring(), copies, new DeskHost(service, clock), clock);
+      desk =
+          new DelegationDesk(
+              node, keys.ring(), copies, counts, new DeskHost(service, clock), clock);
       service.attach(desk);
       Map<String, NodeListener.Route> routes = new HashMap<>();
       desk.routes()

@@ -1,0 +1,446 @@
+package io.countersign.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.agent.internal.delegation.DelegationDesk;
+import io.countersign.agent.internal.delegation.DeskCalls.Matter;
+import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.agent.internal.delegation.DeskClient;
+import io.countersign.agent.internal.delegation.DeskHistory;
+import io.countersign.agent.internal.held.ClearKey;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Delegations;
+import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SignedDissent;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
+import io.countersign.protocol.evidence.internal.delegation.Revocation;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.log.Rollback;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the real client against the desk, without a network. */
+class DelegationDeskTest {
+  private static final String NODE = "agents-1";
+  private static final String APPROVE = Statement.APPROVE;
+  private static final Instant UNTIL = Asking.NOW.plusSeconds(1800);
+  private static final SignedRequest REQUEST = Asking.request(1);
+  private static final Map<String, ClearKey> CARDS = new TreeMap<>();
+
+  static {
+    Stream.of("ada", "ben", "cy", "dee", "eve")
+        .forEach(name -> CARDS.put(name, ClearKey.generate(name, 2048)));
+  }
+
+  private final Ring ring = Asking.RING.freshRing();
+  private final TestPeople people = new TestPeople(Asking.RING);
+  private final List<String> log = new ArrayList<>();
+  private final List<byte[]> calls = new ArrayList<>();
+  private final DeskHistory history = new DeskHistory();
+  private final Path folder;
+  private Instant now = Asking.NOW;
+  private String unloggable = "";
+  private boolean usable = true;
+  private DelegationDesk desk;
+  private final DeskClient client = new DeskClient(ring, NODE, this::post);
+
+  DelegationDeskTest(@TempDir Path folder) {
+    this.folder = folder;
+    this.desk = started();
+  }
+
+  @AfterAll
+  static void erase() {
+    CARDS.values().forEach(ClearKey::close);
+  }
+
+  private void enrolPeople(boolean adaIsHeld) {
+    RingChange change = people.handOver(ring);
+    for (String name : List.of("ada", "ben", "cy", "dee", "eve")) {
+      ClearKey card = card(name);
+      Enrolment own =
+          new Enrolment(
+              1,
+              name,
+              Octets.of(card.publicKey().getEncoded()).hex(),
+              Octets.of(card.agreement().orElseThrow().publicKey().getEncoded()).hex(),
+              List.of(),
+              now.getEpochSecond());
+      enrol(
+          change,
+          (adaIsHeld && name.equals("ada") ? own.held(NODE, "127.0.0.1:7443") : own)
+              .sign(card::sign));
+    }
+    people.take(ring, change);
+  }
+
+  @Test
+  void twoOfThreeSignAcrossARestartAndOneDoesNot() throws InterruptedException {
+    String certificate = delegate(2, 0);
+
+    Outcome first = act("ben", APPROVE, certificate, REQUEST);
+    Outcome again = act("ben", APPROVE, certificate, REQUEST);
+    desk = started();
+    Outcome second = act("cy", APPROVE, certificate, REQUEST);
+
+    assertThat(first).isEqualTo(again);
+    assertThat(first.signed()).isEmpty();
+    assertThat(first.missing()).isOne();
+    assertThat(first.others()).containsExactly("cy", "dee");
+    assertThat(second.signed()).hasSize(ring.parties(Role.DEVICE).size());
+    assertThat(verified(second).names()).containsExactlyInAnyOrder("ada", "ben", "cy");
+    assertThat(log)
+        .containsExactly(
+            "delegation-installed",
+            "delegation-statement",
+            "delegation-statement",
+            "delegation-used");
+  }
+
+  @Test
+  void aRecordedCallOpensNothing() throws InterruptedException {
+    String certificate = delegate(1, 0);
+    assertThat(act("ben", APPROVE, certificate, REQUEST).signed()).isNotEmpty();
+    byte[] withKey = calls.get(calls.size() - 1);
+
+    for (int replay = 0; replay < 2; replay++) {
+      assertThat(Json.read("test", post("/v1/delegation/act", withKey), Outcome.class).signed())
+          .isEmpty();
+    }
+    assertThat(log).containsOnlyOnce("delegation-used");
+  }
+
+  @Test
+  void nothingIsSignedAfterTheEndAndTheCopyIsDestroyed() throws InterruptedException, IOException {
+    String certificate = delegate(2, 0);
+    assertThat(act("ben", APPROVE, certificate, REQUEST).missing()).isOne();
+    assertThat(hasKey(certificate)).isTrue();
+
+    now = UNTIL.plusSeconds(1);
+    desk.sweep();
+
+    assertThat(hasKey(certificate)).isFalse();
+    refused("cy", APPROVE, certificate, REQUEST, "ended at");
+  }
+
+  @Test
+  void onlyThePrincipalOrARecordRevokes() throws InterruptedException, IOException {
+    String certificate = delegate(1, 0);
+    String other = install(2, 0);
+    DelegationCertificate terms = DelegationCertificate.read(certificate);
+    Revocation own = Revocation.of(terms, now);
+    Revocation foreign =
+        new Revocation(1, own.ring(), "ben", own.certificate(), own.until(), own.issued());
+
+    assertThatThrownBy(() -> client.revoke(foreign.sign(card("ben").serial(), card("ben")::sign)))
+        .hasMessageContaining("only ada");
+    client.revoke(own.sign(terms.card(), card("ada")::sign));
+    people.take(
+        ring,
+        RingChange.of(ring)
+            .policy(p -> p.delegations(all -> all.revoke(DelegationCertificate.read(other).id()))));
+
+    for (String revoked : List.of(certificate, other)) {
+      refused("ben", APPROVE, revoked, REQUEST, "is revoked");
+      assertThat(hasKey(revoked)).isFalse();
+    }
+    assertThatThrownBy(() -> install(1, 0)).hasMessageContaining("is revoked");
+  }
+
+  @Test
+  void aRequestCountsOnceAndTheLastAnswerSurvivesACrash() throws InterruptedException, IOException {
+    String certificate = delegate(1, 2);
+    assertThat(act("ben", APPROVE, certificate, REQUEST).signed()).isNotEmpty();
+    assertThat(act("cy", APPROVE, certificate, REQUEST).signed()).isNotEmpty();
+    assertThat(act("cy", Dissent.REFUSE, certificate, Asking.request(4)).signed()).hasSize(1);
+    desk = started();
+
+    Outcome last = act("ben", APPROVE, certificate, Asking.request(2));
+    desk = started();
+
+    assertThat(last.signed()).isNotEmpty();
+    assertThat(hasKey(certificate)).isFalse();
+    assertThat(act("ben", APPROVE, certificate, Asking.request(2))).isEqualTo(last);
+    refused("ben", APPROVE, certificate, Asking.request(3), "used up");
+  }
+
+  @Test
+  void anOlderFileRevivesNoUseAndTheLoggedUseCanBeRepeated()
+      throws InterruptedException, IOException {
+    String certificate = delegate(1, 1);
+    Path file = folder.resolve(DelegationCertificate.read(certificate).id() + ".copy");
+    byte[] before = Files.readAllBytes(file);
+    Outcome only = act("ben", APPROVE, certificate, REQUEST);
+
+    Files.write(file, before);
+
+    refused("ben", APPROVE, certificate, Asking.request(2), "used up");
+    assertThat(act("ben", APPROVE, certificate, REQUEST)).isEqualTo(only);
+    assertThat(hasKey(certificate)).isFalse();
+  }
+
+  @Test
+  void anAcceptedRollbackEndsOnlyDelegationsWithACount() throws InterruptedException {
+    String counted = delegate(1, 5);
+    String unlimited = install(1, 0);
+    DeskHistory earlier = new DeskHistory();
+    earlier.accept(LogRecord.of(now, LogEntry.of(Rollback.ACCEPTED, Map.of())));
+
+    earlier.records(now).orElseThrow().forEach(history::accept);
+
+    refused("ben", APPROVE, counted, REQUEST, "lost its count");
+    assertThat(act("ben", APPROVE, unlimited, REQUEST).signed()).isNotEmpty();
+  }
+
+  @Test
+  void aUseThatCannotBeLoggedIsNeitherAnsweredNorCounted() throws InterruptedException {
+    String certificate = delegate(1, 1);
+    unloggable = "delegation-used";
+    refused("ben", APPROVE, certificate, REQUEST, "held:halted");
+    unloggable = "";
+
+    assertThat(act("ben", APPROVE, certificate, Asking.request(2)).signed()).isNotEmpty();
+  }
+
+  @Test
+  void refusesStrangersOtherKeysWrongDocumentsAndALockedKey() {
+    String certificate = delegate(1, 0);
+    Asking.Draft admin = new Asking.Draft();
+    admin.key = RingRecord.SWA;
+
+    refused("eve", APPROVE, certificate, REQUEST, "not a delegate");
+    refused("ben", APPROVE, certificate, admin.sign(), "does not cover key swa");
+    refused(
+        "ben",
+        APPROVE,
+        certificate,
+        new Asking.Draft().content(new byte[Asking.DOCUMENT.length]).sign(),
+        "request:digest");
+    usable = false;
+    refused("ben", APPROVE, certificate, REQUEST, "is locked");
+    assertThat(log).containsExactly("delegation-installed");
+  }
+
+  @Test
+  void aWaitingStatementLapsesWhenWithdrawnOrItsSignerIsRevoked() throws InterruptedException {
+    String certificate = delegate(2, 0);
+    assertThat(act("ben", APPROVE, certificate, REQUEST).missing()).isOne();
+    byte[] approving = calls.get(0);
+    assertThat(act("ben", Dissent.WITHDRAW, certificate, REQUEST).signed()).isEmpty();
+
+    assertThatThrownBy(() -> post("/v1/delegation/act", approving))
+        .hasMessageContaining("delegation:replay");
+    assertThat(act("cy", APPROVE, certificate, REQUEST).missing()).isOne();
+    people.take(ring, RingChange.of(ring).revoke("cy"));
+    assertThat(act("dee", APPROVE, certificate, REQUEST).others()).containsExactly("ben");
+    refused("cy", APPROVE, certificate, REQUEST, "cy is revoked");
+  }
+
+  @Test
+  void refusingTakesTheSameNumberAndIsFinal() throws InterruptedException {
+    String certificate = delegate(2, 0);
+    assertThat(act("ben", Dissent.REFUSE, certificate, REQUEST).missing()).isOne();
+    now = now.plusSeconds(1);
+    refused("ben", APPROVE, certificate, REQUEST, "final");
+
+    String text = act("cy", Dissent.REFUSE, certificate, REQUEST).signed().get(0);
+
+    assertThat(SignedDissent.verified(text, REQUEST, ring, now).acting().orElseThrow().names())
+        .containsExactly("cy", "ben");
+  }
+
+  @Test
+  void aDelegateWhoHasApprovedInPersonIsPassedOver() throws InterruptedException {
+    String certificate = delegate(2, 0);
+    assertThat(act("ben", APPROVE, certificate, REQUEST).missing()).isOne();
+    Map<String, List<String>> chains = new TreeMap<>();
+    new OwnHand(ring, card("ben"), () -> now)
+        .approveAll(
+            REQUEST.id(),
+            REQUEST.jws().text(),
+            Octets.of(Asking.DOCUMENT),
+            Map.of(),
+            Duration.ofHours(1))
+        .forEach(own -> chains.put(own.approval().device(), List.of(own.jws().text())));
+
+    assertThatThrownBy(() -> act("ben", APPROVE, certificate, REQUEST, chains))
+        .hasMessageContaining("ben already counts");
+    assertThat(act("cy", APPROVE, certificate, REQUEST, chains).others()).containsExactly("dee");
+    assertThat(act("dee", APPROVE, certificate, REQUEST, chains).signers())
+        .containsExactly("dee", "cy");
+  }
+
+  @Test
+  void aRoleFollowsTheRecordsHolders() throws InterruptedException {
+    enrolPeople(false);
+    List<String> first = List.of("ben");
+    assertThat(client.role("desk", first, "127.0.0.1:7443", "")).isEmpty();
+    Optional<String> made = client.role("desk", first, "127.0.0.1:7443", "code");
+    assertThat(client.role("desk", first, "127.0.0.1:7443", "")).isEqualTo(made);
+    setHolders(enrol(RingChange.of(ring), made.orElseThrow()), "ben");
+    assertThat(verified(act("ben", APPROVE, "", REQUEST)).acting().orElseThrow().text())
+        .isEqualTo("ben as desk");
+
+    setHolders(RingChange.of(ring), "cy");
+
+    refused("ben", APPROVE, "", REQUEST, "does not hold");
+    refused("cy", APPROVE, "", REQUEST, "share-role");
+    assertThat(client.share(card("ben"), "desk")).containsExactly("cy");
+    assertThat(verified(act("cy", APPROVE, "", REQUEST)).names()).contains("cy");
+    assertThatThrownBy(() -> client.share(card("ben"), "desk"))
+        .hasMessageContaining("delegation:share");
+    assertThatThrownBy(() -> client.role("desk", first, "127.0.0.1:7443", "code"))
+        .hasMessageContaining("is taken");
+  }
+
+  private void setHolders(RingChange change, String... holders) {
+    people.take(
+        ring,
+        change.policy(
+            p -> p.delegations(all -> all.with(new Delegations.Role("desk", List.of(holders))))));
+  }
+
+  private RingChange enrol(RingChange change, String jws) {
+    Enrolment card = Enrolment.verified(jws);
+    long end = Instant.now().plus(Duration.ofDays(800)).getEpochSecond();
+    for (Ring.Party device : ring.parties(Role.DEVICE)) {
+      change.put(
+          new RingRecord.AgentEntry(
+              card.name(),
+              device.name(),
+              "",
+              card.userKey(),
+              end,
+              false,
+              List.of(RingRecord.SWA, TestRing.MAIN)));
+    }
+    return change.policy(
+        p ->
+            p.with(new AccessPolicy.Person(card.name(), "", "", jws))
+                .delegations(all -> all.enrolled(card)));
+  }
+
+  private String delegate(int need, int count) {
+    enrolPeople(true);
+    return install(need, count);
+  }
+
+  private String install(int need, int count) {
+    DelegationCertificate terms =
+        new DelegationCertificate(
+            1,
+            ring.genesis().hex(),
+            "ada",
+            card("ada").serial(),
+            DelegationCertificate.SUBSTITUTION,
+            Stream.of("ben", "cy", "dee")
+                .map(name -> DelegationCertificate.Delegate.of(ring, name))
+                .toList(),
+            need,
+            Asking.NOW.getEpochSecond(),
+            UNTIL.getEpochSecond(),
+            List.of(),
+            count,
+            "00".repeat(16));
+    return new String(desk.delegate(card("ada"), Json.write(terms)), StandardCharsets.US_ASCII);
+  }
+
+  private Outcome act(String person, String act, String certificate, SignedRequest request)
+      throws InterruptedException {
+    return act(person, act, certificate, request, Map.of());
+  }
+
+  private Outcome act(
+      String person,
+      String act,
+      String certificate,
+      SignedRequest request,
+      Map<String, List<String>> chains)
+      throws InterruptedException {
+    String id = certificate.isEmpty() ? "" : DelegationCertificate.read(certificate).id();
+    Statement said = Statement.of(person, act, id.isEmpty() ? "desk" : "ada", id, request, now);
+    Matter matter =
+        new Matter(request.jws().text(), Octets.of(Asking.DOCUMENT), chains, Map.of(), 3600, "why");
+    return client.act(card(person), said.sign(card(person).serial(), card(person)::sign), matter);
+  }
+
+  private void refused(
+      String person, String act, String certificate, SignedRequest request, String reason) {
+    assertThatThrownBy(() -> act(person, act, certificate, request))
+        .isInstanceOf(EvidenceException.class)
+        .hasMessageContaining(reason);
+  }
+
+  private SignedApproval verified(Outcome outcome) {
+    return SignedApproval.verified(
+        outcome.signed().get(0), REQUEST, ring, ring.party(Asking.DEVICE).orElseThrow(), now);
+  }
+
+  private boolean hasKey(String certificate) throws IOException {
+    return !Files.readString(folder.resolve(DelegationCertificate.read(certificate).id() + ".copy"))
+        .contains("\"wrapped\":\"\"");
+  }
+
+  private static ClearKey card(String name) {
+    return Objects.requireNonNull(CARDS.get(name));
+  }
+
+  private byte[] post(String path, byte[] json) {
+    calls.add(json);
+    return Objects.requireNonNull(desk.routes().get(path)).apply(json);
+  }
+
+  private DelegationDesk started() {
+    return new DelegationDesk(NODE, ring, folder, history, new TestHost(), () -> now);
+  }
+
+  private final class TestHost implements DelegationDesk.Host {
+    @Override
+    public void audit(LogEntry entry) {
+      if (entry.kind().equals(unloggable)) {
+        throw new EvidenceException("held:halted", "the disk is full");
+      }
+      log.add(entry.kind());
+      history.accept(LogRecord.of(now, entry));
+    }
+
+    @Override
+    public boolean isUsable(String serial) {
+      return usable;
+    }
+
+    @Override
+    public ClearKey generate(String name, String invitation) {
+      return ClearKey.generate(name, 2048);
+    }
+  }
+}
