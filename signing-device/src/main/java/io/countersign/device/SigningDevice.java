@@ -210,7 +210,7 @@ public final class SigningDevice {
     ActorRef<CoreMessage> self = context.getSelf();
     if (unlocking.answer(
         asked.message(),
-        state.ledger().vetoes(),
+        state.ledger(),
         reply -> {
           if (reply instanceof DeviceProtocol.Unlocking state && !state.problem().isEmpty()) {
             self.tell(new UnlockRefused(asked.from(), state.request().hex(), state.problem()));

@@ -1,7 +1,7 @@
 package io.countersign.device;
 
 import io.countersign.device.internal.check.QuorumCheck;
-import io.countersign.device.internal.ledger.Vetoes;
+import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -54,13 +54,13 @@ final class UnlockDesk {
    *
    * @param reply is called once, on any thread
    */
-  boolean answer(DeviceProtocol message, Vetoes vetoes, Consumer<DeviceProtocol> reply) {
+  boolean answer(DeviceProtocol message, AttemptLedger ledger, Consumer<DeviceProtocol> reply) {
     if (message instanceof DeviceProtocol.AskLocks ask) {
       settle();
       reply.accept(report(ask.known()));
     } else if (message instanceof DeviceProtocol.Unlock unlock) {
       try {
-        take(unlock, vetoes, reply);
+        take(unlock, ledger, reply);
       } catch (RuntimeException refused) {
         reply.accept(Unlocking.none(unlock.request(), reason(refused)));
       }
@@ -101,7 +101,8 @@ final class UnlockDesk {
     return new DeviceProtocol.Locks(states);
   }
 
-  private void take(DeviceProtocol.Unlock unlock, Vetoes vetoes, Consumer<DeviceProtocol> reply) {
+  private void take(
+      DeviceProtocol.Unlock unlock, AttemptLedger ledger, Consumer<DeviceProtocol> reply) {
     if (!setup.gate().isOpen()) {
       throw new RefusalException(setup.gate().shut(setup.device()));
     }
@@ -115,7 +116,7 @@ final class UnlockDesk {
         "the answers are too many or too long");
     request.requireRequesterIn(ring);
     request.requireValidAt(setup.now());
-    vetoes.requireNone(request.id());
+    ledger.vetoes().requireNone(request.id());
     String key = request.request().key();
     boolean unlocks = UnlockDocument.isRequested(request.request());
     if (!locks.governs(key)) {
@@ -131,15 +132,19 @@ final class UnlockDesk {
       reply.accept(state);
       return;
     }
-    compute.execute(() -> reply.accept(open(lock, request, unlock, state)));
+    compute.execute(() -> reply.accept(open(lock, request, unlock, state, ledger)));
   }
 
   private Unlocking open(
-      ShareLock lock, SignedRequest request, DeviceProtocol.Unlock unlock, Unlocking state) {
+      ShareLock lock,
+      SignedRequest request,
+      DeviceProtocol.Unlock unlock,
+      Unlocking state,
+      AttemptLedger ledger) {
     boolean open = false;
     String problem = state.problem();
     try {
-      Optional<OrderHold> hold = check(request, unlock);
+      Optional<OrderHold> hold = check(request, unlock, ledger);
       locks.prepare(request.request().key());
       open = locks.whileArmed(() -> lock.unlock(request, hold));
     } catch (RuntimeException refused) {
@@ -150,7 +155,8 @@ final class UnlockDesk {
   }
 
   /** Checks an unlock request's document and quorum, and returns the hold that it asks for. */
-  private Optional<OrderHold> check(SignedRequest request, DeviceProtocol.Unlock unlock) {
+  private Optional<OrderHold> check(
+      SignedRequest request, DeviceProtocol.Unlock unlock, AttemptLedger ledger) {
     Ring ring = setup.ring().snapshot();
     UnlockDocument document = UnlockDocument.read(request.request(), unlock.content());
     require(
@@ -158,6 +164,7 @@ final class UnlockDesk {
         "the request does not name this device of this ring");
     List<String> unused =
         new QuorumCheck(ring, ring.party(setup.device()).orElseThrow(), approvalsMax)
+            .with(ledger::requireUnrevoked)
             .require(request, unlock.approvals(), setup.now());
     if (!setup.mode(document.key()).equals(Custody.Storage.REQUEST)) {
       return Optional.empty();

@@ -185,7 +185,7 @@ final class LockedDevice {
 
   <T> T ask(DeviceProtocol message, Class<T> reply) {
     List<DeviceProtocol> replies = new ArrayList<>();
-    boolean handled = desk.answer(message, core.state().ledger().vetoes(), replies::add);
+    boolean handled = desk.answer(message, core.state().ledger(), replies::add);
     return reply.cast(handled ? replies.get(0) : core.ask(message).get(0));
   }
 

@@ -21,9 +21,13 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.evidence.internal.delegation.Revocation;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
 import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
@@ -170,6 +174,33 @@ class LockedSharesTest {
     device.answered(grant.parent(), "ada", "bo");
     assertThat(((Refused) use(device, grant, "c.jar", 0)).refusal().check())
         .isEqualTo("unlock:grant");
+  }
+
+  @Test
+  void aRevokedDelegationUnlocksNothing() throws IOException {
+    LockedDevice device = new LockedDevice(folder, MAIN, ARMING);
+    TestDelegation acts = new TestDelegation(device.people, device.ring);
+    String terms = acts.substitution("ada", 1, device.now.plusSeconds(60), "cy");
+    DeviceProtocol.Unlock byBo = device.unlockRequest(MAIN, "", "bo");
+    SignedRequest request = SignedRequest.verified(byBo.signedRequest(), device.ring);
+    Via via = acts.via(Statement.APPROVE, "ada", terms, request, "cy");
+    String forAda = acts.approve("ada", LockedDevice.SELF, request, "", via).jws().text();
+    String revocation = acts.revocation(terms);
+    Octets id = Octets.ofHex(Revocation.read(revocation).certificate());
+    device.ask(new DeviceProtocol.Revoke(id, revocation), DeviceProtocol.Revoked.class);
+
+    Unlocking state =
+        device.ask(
+            new DeviceProtocol.Unlock(
+                byBo.request(),
+                byBo.signedRequest(),
+                byBo.content(),
+                List.of(byBo.approvals().get(0), forAda),
+                byBo.answers()),
+            Unlocking.class);
+
+    assertThat(state.open()).isFalse();
+    assertThat(state.problem()).contains("ada revoked this delegation");
   }
 
   @Test
