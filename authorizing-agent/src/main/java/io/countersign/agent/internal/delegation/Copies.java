@@ -69,9 +69,11 @@ final class Copies {
       return Optional.empty();
     }
     try {
-      forget(copy);
-      return ClearKey.unwrap(
-          copy.principal(), copy.key().wrapped(), kek.get(), context.toByteArray());
+      Optional<ClearKey> key =
+          ClearKey.unwrap(copy.principal(), copy.key().wrapped(), kek.get(), context.toByteArray());
+      // Anyone can send a wrong key, which must not cancel a delegate's open question.
+      key.ifPresent(opened -> forget(copy));
+      return key;
     } finally {
       Arrays.fill(kek.get(), (byte) 0);
     }

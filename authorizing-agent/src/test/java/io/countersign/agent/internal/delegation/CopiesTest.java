@@ -1,0 +1,35 @@
+package io.countersign.agent.internal.delegation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.agent.internal.held.ClearKey;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.unlock.SealedBox;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class CopiesTest {
+  @Test
+  void onlyTheRightKeyUsesUpAQuestion() {
+    Ring ring = TestRing.of(2, 3).freshRing();
+    Copies copies = new Copies("agents-1");
+    Octets context = DeskCalls.context(ring, "agents-1", DeskCalls.copyId("desk", ""));
+    byte[] kek = Octets.EMPTY.sha256().toByteArray();
+    try (ClearKey key = ClearKey.generate("desk", 2048)) {
+      Octets wrapped = key.wrap(kek, context.toByteArray());
+      Copy copy =
+          Copy.of(key, "", "").with(new Copy.Wrapping(wrapped, Map.of("bo", DeskCalls.NO_KEY)));
+      Octets recipient = copies.ask(copy, "bo").recipient();
+      SealedBox right = SealedBox.seal(recipient, context, kek);
+
+      assertThat(copies.open(copy, SealedBox.seal(recipient, context, new byte[32]), ring))
+          .isEmpty();
+      try (ClearKey opened = copies.open(copy, right, ring).orElseThrow()) {
+        assertThat(opened.serial()).isEqualTo(key.serial());
+      }
+      assertThat(copies.open(copy, right, ring)).isEmpty();
+    }
+  }
+}
