@@ -95,6 +95,13 @@ class RecordNameTest extends PeopleRingFixture {
   }
 
   @Test
+  void neitherChangesDelegations() {
+    Instant later = now.plus(Duration.ofDays(900));
+    isOrdinary(policy(p -> p.delegations(all -> all.revoke("0".repeat(64)))).revoke("dee"));
+    isOrdinary(policy(p -> p.delegations(all -> all.revoke("0".repeat(64)))).extend("ada", later));
+  }
+
+  @Test
   void anEarlyPartIsNeither() {
     isOrdinary(draft(change().extend("ada", now.plus(Duration.ofDays(900))), 1000));
     isOrdinary(draft(change().revoke("dee"), 1000));

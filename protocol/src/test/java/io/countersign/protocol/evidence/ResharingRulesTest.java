@@ -249,6 +249,11 @@ class ResharingRulesTest extends PeopleRingFixture {
 
     assertThatThrownBy(() -> ring.next(signed(more, Map.of())))
         .hasMessageContaining(AutomaticRecord.CHECK);
+    Configuration revoking =
+        new Configuration(
+            good.record(), good.policy().delegations(all -> all.revoke("0".repeat(64))));
+    assertThatThrownBy(() -> AutomaticRecord.check(ring, revoking))
+        .hasMessageContaining("do nothing else");
     assertThat(
             AdminDocument.read(resharing.request(ring, draft, now).request(), draft, ring)
                 .further())
