@@ -34,6 +34,7 @@ final class DelegationRules {
           "the held-key service of " + node + " needs an address HOST:PORT");
     }
     all.held().forEach(held -> checkHeld(ring, held));
+    all.held().forEach(held -> requireTrustedNodes(ring, held));
     ring.enrolments.forEach(
         (name, card) ->
             require(
@@ -61,9 +62,6 @@ final class DelegationRules {
       require(
           is.nodesOf(name).containsAll(known),
           "a node that has held the key of " + name + " stays listed until the card is replaced");
-      for (String node : is.nodesOf(name)) {
-        require(known.contains(node) || !next.revokes(node), "the node " + node + " is revoked");
-      }
     }
     for (Delegations.Role role : is.roles()) {
       List<String> known = was.role(role.name()).map(Delegations.Role::holders).orElse(List.of());
@@ -88,6 +86,16 @@ final class DelegationRules {
       require(
           ring.policy.delegations().address(node).isPresent(),
           "'" + Name.printable(node) + "' has no held-key service in the record");
+    }
+  }
+
+  /** A node can have kept any key that it held, so no such key outlasts it. */
+  private static void requireTrustedNodes(RingView ring, Delegations.Held held) {
+    for (String node : held.nodes()) {
+      require(
+          !ring.revokes(node) || isRevoked(ring, held.name()),
+          "a revoked node (%s) cannot hold the key of %s: revoke %s first, or give them a card that it does not hold"
+              .formatted(node, held.name(), held.name()));
     }
   }
 

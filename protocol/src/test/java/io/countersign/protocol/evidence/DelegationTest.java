@@ -331,6 +331,16 @@ class DelegationTest extends PeopleRingFixture {
   }
 
   @Test
+  void noHeldKeyOutlastsItsNode() {
+    take(copy("desk", "agents-1", "agents-3"));
+
+    refused("(agents-3) cannot hold the key of desk", change().revoke("agents-3"));
+    take(change().retire("device-1"));
+    assertThat(ring.revokes("agents-1")).isFalse();
+    take(change().revoke("agents-3").revoke("desk"));
+  }
+
+  @Test
   void theRecordSaysWhoHoldsWhat() {
     refused("only people", policy(holders("desk", "night")));
     refused("only people", policy(holders("desk", "agent-1-1")));

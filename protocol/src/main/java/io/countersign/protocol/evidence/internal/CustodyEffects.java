@@ -104,7 +104,8 @@ public final class CustodyEffects {
 
   /**
    * Returns the configuration in which a device is revoked, with its message server, its machines,
-   * and each of their agents' nodes that then serves only revoked devices. People stay.
+   * and each of their agents' nodes that then serves only revoked devices. People stay, and so does
+   * a node that holds the key of one of them.
    */
   public static Configuration departed(Configuration before, String device) {
     RingRecord last = before.record();
@@ -124,6 +125,7 @@ public final class CustodyEffects {
       boolean goes = agent.device().equals(device) && !agent.node().isEmpty();
       agents.add(goes ? agent.revokedNow() : agent);
       if (goes
+          && !holdsKeys(before, agent.node())
           && last.agents().stream()
               .noneMatch(a -> a.node().equals(agent.node()) && staying.contains(a.device()))) {
         gone.add(agent.node());
@@ -134,6 +136,12 @@ public final class CustodyEffects {
     return new Configuration(
         with(last, parties, agents, last.keys()),
         before.policy().custody(custody -> custody.withLeaving(device, false)));
+  }
+
+  private static boolean holdsKeys(Configuration content, String node) {
+    return content.record().agents().stream()
+        .filter(agent -> !agent.revoked())
+        .anyMatch(agent -> content.policy().delegations().nodesOf(agent.name()).contains(node));
   }
 
   /** Returns a class that approves for the key at a device which the order leaves out. */
