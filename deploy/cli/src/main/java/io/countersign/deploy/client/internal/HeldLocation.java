@@ -6,6 +6,7 @@ import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.OwnerOnly;
 import io.countersign.agent.internal.PinHash;
 import io.countersign.agent.internal.PublicCard;
+import io.countersign.agent.internal.held.HeldAnswer;
 import io.countersign.agent.internal.held.HeldCard;
 import io.countersign.agent.internal.held.HeldTransport;
 import io.countersign.agent.internal.held.SmallCard;
@@ -123,11 +124,30 @@ public final class HeldLocation implements CardLocation {
     return List.of();
   }
 
-  /** Calls no node, so the old PIN is not checked: a wrong one leaves the true old PIN valid. */
+  /** Has a node check both PINs if one can. Otherwise the change is {@link #isUnconfirmed}. */
   @Override
   public void changePin(char[] pin, char[] newPin) {
     requireLength(newPin);
+    String serial = read().card().serial();
+    boolean served = nodes().stream().anyMatch(at -> HeldState.of(at, serial).is(HeldAnswer.OK));
+    if (served) {
+      verify(pin);
+    }
     updateCard(card -> card.withPin(pin, newPin));
+    if (served) {
+      verify(newPin);
+    }
+  }
+
+  private void verify(char[] pin) {
+    try (HeldCard card = open("", pin)) {
+      card.verifyPin();
+    }
+  }
+
+  /** Returns true if no node has seen the new PIN yet, so that the old one still works. */
+  public boolean isUnconfirmed() {
+    return read().card().awaitsConfirmation();
   }
 
   /** Stores where a node's service is, in place of what the file said of that node. */

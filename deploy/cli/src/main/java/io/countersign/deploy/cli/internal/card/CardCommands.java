@@ -273,12 +273,13 @@ public final class CardCommands {
             });
     if (options.json()) {
       Console.json(result);
-    } else if (location instanceof HeldLocation) {
-      Console.print(
-          "The PIN is changed. The node checks it at the next use: if it refuses the new PIN, the"
-              + " old one was mistyped here, and still works.");
     } else {
       Console.print("The PIN is changed.");
+    }
+    if (location instanceof HeldLocation held && held.isUnconfirmed()) {
+      Console.say(
+          "no node could check it, so the old PIN also works until you first use the new one. If the"
+              + " new one is refused then, you mistyped the old one here: use the old PIN once");
     }
     return ExitCode.DONE.code();
   }
