@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 cd "$work"
 umask 077
-command -v gcore >/dev/null || fail "gcore is missing: install the package gdb"
+command -v gdb >/dev/null || fail "gdb is missing: install the package gdb"
 
 # at NAME COMMAND...: runs it as that person, on a machine of their own.
 at() {
@@ -67,13 +67,16 @@ say "P5: the node wrapped the key again under a fresh random number"
 
 echo "to be refused" >bad
 says 0 '' at ada refuse "$(ask sign bad)" --reason "not this one"
-says 3 'not this one' "$countersign" sign bad --wait 30
+says 4 'ada declined: not this one' "$countersign" sign bad --wait 1
 says 0 'held at vault-1, vault-2' at ada card copy --to vault-2
 [ "$(random vault-2)" != "$(random vault-1)" ] || fail "the copies share a random number"
 
-gcore -o core "$(pid vault-1)" >gcore.log 2>&1 || fail "no core: $(tail -3 gcore.log)"
-says 0 'no prime' ring_java io.countersign.deploy.guards.FactorScan ada.enrol ada.card "$nodes"/vault-{1,2} core.*
-rm core.*
+# The core includes libcrypto's secure memory, which the kernel would leave out.
+gdb -nx -batch -iex 'set auto-solib-add off' -p "$(pid vault-1)" -ex 'set dump-excluded-mappings on' -ex 'gcore core' -ex detach >gdb.log 2>&1 || true
+grep -q '^Saved corefile' gdb.log || fail "no core: $(tail -3 gdb.log)"
+say "took a core of the idle node"
+says 0 'no prime' ring_java io.countersign.deploy.guards.FactorScan ada.enrol ada.card "$nodes"/vault-{1,2} core
+rm core
 say "P1, P4: the card, both nodes' folders and the idle node's core have $(cat said)"
 
 for left in 4 3 2; do uses 1 "$left tries left" wrong; done
@@ -86,22 +89,26 @@ say "P7: with the first node down, the copy approved"
 
 says 0 '' "$countersign" node kill vault-2
 uses 2 'cannot be reached' ada
-says 0 '' at ada card pin --new-pin-file new.pin
+says 0 'no node could check' at ada card pin --new-pin-file new.pin
 start vault-1
 uses 1 '1 try left' wrong
-uses 1 'locked' ada
+uses 1 'locked' wrong
 uses 2 'card unlock' new
 says 4 'next approver' at bo card unlock ada
 says 2 'at vault-1.*usable' at cy card unlock ada
 uses 0 '' new
 say "P3: the PIN changed with both nodes down; five wrong PINs locked across a restart, and two approvers unlocked"
 
-says 0 '' at ada card pin --pin-file wrong.pin --new-pin-file bo.pin
-uses 0 '' new
-say "P3: a mistyped old PIN did not ruin the card"
+uses 1 'wrong PIN' ada
+says 0 '' "$countersign" node kill vault-1
+says 0 '' at ada card pin --pin-file wrong.pin --new-pin-file cy.pin
+start vault-2
+says 0 'PIN is changed' at ada card pin --pin-file new.pin --new-pin-file ada.pin
+uses 0 '' ada
+say "P3: a used PIN change ended the old PIN, and a mistyped old PIN did not ruin the card"
 
 says 0 'destroyed at vault-1, vault-2' "$countersign" card destroy ada
-start vault-2
-uses 1 'vault-1: .*destroyed.*vault-2: .*destroyed' new
+start vault-1
+uses 1 'vault-1: .*destroyed.*vault-2: .*destroyed' ada
 says 0 'held key of ada: at vault-2.*destroyed' "$countersign" doctor --all
-say "P6: one command without the card ended both copies"
+say "P6: one command without the card ended both copies, one of them at a node that was down"

@@ -26,9 +26,10 @@ import java.util.stream.Stream;
  * First, as a control, it must find the prime of another key that it plants in each form.
  */
 public final class FactorScan {
-  private static final int CHUNK = 4 << 20;
+  private static final int CHUNK = 64 << 10;
   private static final int OVERLAP = 1024;
-  private static final Pattern TEXT = Pattern.compile("[A-Za-z0-9+/_-]{250,}+");
+  private static final byte[] ZEROS = new byte[OVERLAP + CHUNK];
+  private static final Pattern TEXT = Pattern.compile("(?<![\\w+/-])[\\w+/-]{250,}+");
   private static final Pattern HEX = Pattern.compile("[0-9a-fA-F]{250,}+");
 
   private final BigInteger modulus;
@@ -86,7 +87,8 @@ public final class FactorScan {
   private boolean findsIn(InputStream in) throws IOException {
     byte[] chunk = new byte[OVERLAP + CHUNK];
     for (int read; (read = in.readNBytes(chunk, OVERLAP, CHUNK)) > 0; ) {
-      if (inBytes(chunk, OVERLAP + read) || inText(chunk, OVERLAP + read)) {
+      int end = OVERLAP + read;
+      if (!Arrays.equals(chunk, ZEROS) && (inBytes(chunk, end) || inText(chunk, end))) {
         return true;
       }
       System.arraycopy(chunk, read, chunk, 0, OVERLAP);
