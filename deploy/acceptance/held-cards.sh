@@ -2,44 +2,15 @@
 # A server-held card from its creation to its destruction, with a check for each of P1 to P7. It needs gdb. A long check.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=deploy/acceptance/held-lib.sh
+. "$root/deploy/acceptance/held-lib.sh"
 cd "$work"
 umask 077
 command -v gdb >/dev/null || fail "gdb is missing: install the package gdb"
 
-# at NAME COMMAND...: runs it as that person, on a machine of their own.
-at() {
-  local who=$1
-  shift
-  COUNTERSIGN_HOME=$work/$who COUNTERSIGN_CARD=$who.card COUNTERSIGN_PIN_FILE=$who.pin COUNTERSIGN_CONNECTION=team.connection "$countersign" "$@"
-}
-# says STATUS PATTERN COMMAND...: the command exits so, and its output has the pattern.
-says() {
-  local status=$1 pattern=$2 got=0
-  shift 2
-  "$@" >said 2>&1 || got=$?
-  { [ "$got" -eq "$status" ] && grep -q -- "$pattern" said; } || fail "exit $got, want $status and '$pattern': $*: $(cat said)"
-}
-# ask COMMAND...: the requester's command must wait for people. Prints the request's id.
-ask() {
-  says 4 '' "$countersign" "$@" --wait 1
-  grep -oE '\b[0-9a-f]{64}\b' said | tail -1
-}
-# approved PERSON COMMAND...: it waits for people, that person and bo approve, and it finishes.
-approved() {
-  local id first=$1
-  shift
-  id=$(ask "$@")
-  for person in "$first" bo; do says 0 '' at "$person" approve "$id" --yes; done
-  says 0 '' "$countersign" "$@" --wait 120
-}
 # uses STATUS PATTERN PIN: one signature of ada's card, which needs no coordinator.
 uses() { says "$1" "$2" at ada card enrol --force --pin-file "$3.pin"; }
 pid() { pgrep -f "java.*$nodes/$1/node.conf" | head -1; }
-listens() { (exec 4<>"/dev/tcp/127.0.0.1/$(sed -n 's/^held-keys.*port = \([0-9]*\).*/\1/p' "$nodes/$1/node.conf")"); }
-start() {
-  says 0 '' "$countersign" node start "$1"
-  until_true 120 listens "$1"
-}
 # random NODE: the random number under which it stores ada's key.
 random() { grep -o '"random":"[^"]*"' "$nodes/$1/held/$serial.key"; }
 
