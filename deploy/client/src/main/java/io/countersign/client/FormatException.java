@@ -4,7 +4,7 @@ package io.countersign.client;
 public final class FormatException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** What is wrong. */
+  /** The kind of problem. */
   public enum Kind {
     /** An input file or an option cannot be used. */
     INPUT,

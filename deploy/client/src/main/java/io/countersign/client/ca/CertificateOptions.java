@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What the CA decides about a certificate. Start with {@link #of}.
+ * The CA's choices for a certificate. Start with {@link #of}.
  *
  * @param lifetime if empty, the profile's default, shortened to what the issuer's chain allows
  * @param pathLength for an intermediate: how many more CAs may follow it; 0 if empty

@@ -23,7 +23,7 @@ interface Plan<T> {
   List<Prepared> prepare(Consumer<String> notes) throws InterruptedException;
 
   /**
-   * Returns why frozen items must be prepared anew, if they must.
+   * Returns why frozen items must be prepared again, if they must.
    *
    * @param signed true if the ring has signed them already
    */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 
-/** What a certificate is for. It decides the key usages and the default lifetime. */
+/** A certificate's intended use. It decides the key usages and the default lifetime. */
 public enum Profile {
   /** A TLS server. It needs a DNS name or an IP address. */
   SERVER(90),

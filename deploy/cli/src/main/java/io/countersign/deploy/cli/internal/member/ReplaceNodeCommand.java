@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Give a node or requester new identity, agreement and TLS keys.",
       "Use it when its keys are lost, stolen or old. The join request comes from 'countersign node"
-          + " new' with the same name and role. The former keys stop working at once. A device"
-          + " cannot be replaced.",
+          + " new' with the same name and role. The former keys stop working at once. For a"
+          + " device, use 'countersign admin replace-device'.",
       "Example: countersign admin replace-node agents-1.join",
       ChangeOptions.EXITS
     },

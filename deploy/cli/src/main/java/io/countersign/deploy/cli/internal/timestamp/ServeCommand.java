@@ -91,7 +91,7 @@ final class ServeCommand implements Callable<Integer> {
       description = "How long to wait for each signature (default: 10s).")
   private Duration wait = Duration.ZERO;
 
-  /** What the command prints once it listens. */
+  /** The command's output once it listens. */
   record Listening(String url, String key, String policy, long accuracySeconds) {}
 
   @Override
