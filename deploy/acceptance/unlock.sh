@@ -3,27 +3,11 @@
 # restart), a resharing, arming, and back to file. Then machines unlock a key. A long check.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=deploy/acceptance/person-lib.sh
+. "$root/deploy/acceptance/person-lib.sh"
 cd "$work"
 umask 077
 
-# at NAME COMMAND...: runs it as that person.
-at() {
-  local who=$1
-  shift
-  COUNTERSIGN_HOME=$work/$who COUNTERSIGN_CARD=$who.card COUNTERSIGN_PIN_FILE=$who.pin COUNTERSIGN_CONNECTION=team.connection "$countersign" "$@"
-}
-# says STATUS PATTERN COMMAND...: the command exits so, and its output has the pattern.
-says() {
-  local status=$1 pattern=$2 got=0
-  shift 2
-  "$@" >said 2>&1 || got=$?
-  { [ "$got" -eq "$status" ] && grep -q -- "$pattern" said; } || fail "exit $got, want $status and '$pattern': $*: $(cat said)"
-}
-# ask COMMAND...: the requester's command must wait for people. Prints the request's id.
-ask() {
-  says 4 '' "$countersign" "$@" --wait 1
-  grep -oE '\b[0-9a-f]{64}\b' said | tail -1
-}
 both() { for person in ada bo; do says 0 "${2:-}" at $person approve "$1" --yes; done; }
 # approved COMMAND...: it waits for people, ada and bo approve, and it finishes.
 approved() {
