@@ -6,14 +6,15 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
@@ -25,12 +26,16 @@ import org.slf4j.LoggerFactory;
  * each route authenticates the body. Connections, threads, time, size and rate are bounded.
  */
 public final class NodeListener implements AutoCloseable {
-  private static final int THREADS = 16;
   private static final int MAX_CONNECTIONS = 256;
   private static final int MAX_SECONDS = 60;
 
-  /** Only one body over this size is in memory at a time. */
-  private static final int LARGE_BYTES = 256 * 1024;
+  /** The time for handshake and head, for each piece of the body, and for the answer. */
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+
+  /** A body of more than one piece is large. */
+  static final int PIECE_BYTES = 256 * 1024;
+
+  private static final int LARGE_BODIES = 4;
 
   /**
    * A route.
@@ -42,9 +47,12 @@ public final class NodeListener implements AutoCloseable {
   private record Problem(String code, String detail) {}
 
   private final HttpsServer server;
-  private final ExecutorService threads =
-      Executors.newFixedThreadPool(THREADS, NodeListener::daemon);
-  private final Semaphore large = new Semaphore(1);
+  private final Workers workers;
+  private final Slots large = new Slots(LARGE_BODIES, 1);
+
+  /** Parsing multiplies a body's size, so large calls are handled one at a time. */
+  private final Object largeCall = new Object();
+
   private final Map<String, Route> routes;
   private final CallRate rate;
 
@@ -61,6 +69,17 @@ public final class NodeListener implements AutoCloseable {
       Map<String, Route> routes,
       Clock clock)
       throws IOException {
+    this(address, context, parameters, routes, clock, DEADLINE);
+  }
+
+  NodeListener(
+      InetSocketAddress address,
+      Supplier<SSLContext> context,
+      SSLParameters parameters,
+      Map<String, Route> routes,
+      Clock clock,
+      Duration deadline)
+      throws IOException {
     // The JDK's server takes its limits only from system properties.
     Properties limits = System.getProperties();
     limits.putIfAbsent("jdk.httpserver.maxConnections", String.valueOf(MAX_CONNECTIONS));
@@ -68,6 +87,7 @@ public final class NodeListener implements AutoCloseable {
     limits.putIfAbsent("sun.net.httpserver.maxRspTime", String.valueOf(MAX_SECONDS));
     limits.putIfAbsent("sun.net.httpserver.nodelay", "true");
     this.routes = Map.copyOf(routes);
+    this.workers = new Workers(deadline);
     this.rate = new CallRate(clock);
     SSLParameters anonymous =
         new SSLParameters(parameters.getCipherSuites(), parameters.getProtocols());
@@ -76,18 +96,13 @@ public final class NodeListener implements AutoCloseable {
         new HttpsConfigurator(CurrentContext.of(context)) {
           @Override
           public void configure(HttpsParameters connection) {
+            workers.turn().admit(connection.getClientAddress().getAddress());
             connection.setSSLParameters(anonymous);
           }
         });
-    server.setExecutor(threads);
+    server.setExecutor(workers);
     server.createContext("/", this::serve);
     server.start();
-  }
-
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "node-listener");
-    thread.setDaemon(true);
-    return thread;
   }
 
   public int port() {
@@ -111,16 +126,17 @@ public final class NodeListener implements AutoCloseable {
     String declared = exchange.getRequestHeaders().getFirst("Content-Length");
     long length =
         declared != null && declared.matches("[0-9]{1,18}") ? Long.parseLong(declared) : -1;
-    boolean isLarge = length > LARGE_BYTES;
+    boolean isLarge = length > PIECE_BYTES;
+    InetAddress caller = exchange.getRemoteAddress().getAddress();
     if (length < 0 || length > route.maxBytes()) {
       String detail = "a body needs a Content-Length of at most " + route.maxBytes();
       refuse(exchange, length < 0 ? 411 : 413, "too-large", detail);
-    } else if (isLarge && !large.tryAcquire()) {
+    } else if (isLarge && !large.take(caller)) {
       refuse(exchange, 503, "busy", "the node is reading another large call: try again");
     } else {
       try {
-        byte[] body = exchange.getRequestBody().readNBytes((int) length);
-        send(exchange, 200, "application/json", route.handler().apply(body));
+        byte[] body = body(exchange, (int) length);
+        send(exchange, 200, "application/json", handle(route, body));
       } catch (EvidenceException e) {
         refuse(exchange, 400, e.check(), String.valueOf(e.getMessage()));
       } catch (RuntimeException e) {
@@ -128,19 +144,46 @@ public final class NodeListener implements AutoCloseable {
         refuse(exchange, 500, "internal", "the call failed: see the node's output");
       } finally {
         if (isLarge) {
-          large.release();
+          large.release(caller);
         }
       }
     }
   }
 
-  private static void refuse(HttpExchange exchange, int status, String code, String detail)
+  private byte[] body(HttpExchange exchange, int length) throws IOException {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    while (body.size() < length) {
+      workers.turn().restartDeadline();
+      byte[] piece =
+          exchange.getRequestBody().readNBytes(Math.min(PIECE_BYTES, length - body.size()));
+      if (piece.length == 0) {
+        throw new EOFException("the body ended early");
+      }
+      body.writeBytes(piece);
+    }
+    return body.toByteArray();
+  }
+
+  private byte[] handle(Route route, byte[] body) throws IOException {
+    workers.turn().stopDeadline();
+    if (body.length <= PIECE_BYTES) {
+      return route.handler().apply(body);
+    }
+    synchronized (largeCall) {
+      return route.handler().apply(body);
+    }
+  }
+
+  private void refuse(HttpExchange exchange, int status, String code, String detail)
       throws IOException {
     send(exchange, status, "application/problem+json", Json.write(new Problem(code, detail)));
   }
 
-  private static void send(HttpExchange exchange, int status, String type, byte[] body)
+  private void send(HttpExchange exchange, int status, String type, byte[] body)
       throws IOException {
+    workers.turn().restartDeadline();
+    // The server names the caller before the head only on a new connection, so none is reused.
+    exchange.getResponseHeaders().set("Connection", "close");
     exchange.getResponseHeaders().set("Content-Type", type);
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
     exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
@@ -151,6 +194,6 @@ public final class NodeListener implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
-    threads.shutdown();
+    workers.close();
   }
 }
