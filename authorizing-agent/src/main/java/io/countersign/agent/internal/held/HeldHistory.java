@@ -22,7 +22,8 @@ public final class HeldHistory implements LogMemory {
   public synchronized void accept(LogRecord record) {
     KeyState.of(record).ifPresent(state -> states.put(state.serial(), state));
     if (record.kind().equals(Rollback.ACCEPTED) || record.kind().equals(Restoration.RESTORED)) {
-      states.replaceAll((serial, state) -> state.isDestroyed() ? state : state.rolledBack(0));
+      states.replaceAll(
+          (serial, state) -> state.isDestroyed() ? state : state.rolledBack(KeyState.MAX_LOST));
     }
   }
 

@@ -66,6 +66,7 @@ public final class HeldKeyService {
   private final Parts parts;
   private final HeldFolder folder;
   private final Intake intake;
+  private final Object importing = new Object();
 
   /** Part of every challenge, so that no call from before a restart is valid, whatever the disk. */
   private final Octets boot = Derivations.random();
@@ -132,7 +133,11 @@ public final class HeldKeyService {
       if (json.length > MAX_CALL_BYTES) {
         throw new EvidenceException("held:call", "a call has at most " + MAX_CALL_BYTES + " bytes");
       }
-      answer = answer(Json.read("held:call", json, HeldCall.class));
+      HeldCall call = Json.read("held:call", json, HeldCall.class);
+      answer =
+          call.op().equals(HeldCall.IMPORT)
+              ? receive(message(call, Setup.Import.class))
+              : answer(call);
     } catch (EvidenceException | IllegalArgumentException e) {
       answer =
           halted
@@ -152,7 +157,6 @@ public final class HeldKeyService {
     return switch (call.op()) {
       case HeldCall.NODE -> ok(intake.nodeKey());
       case HeldCall.CREATE -> create(message(call, Setup.Creation.class));
-      case HeldCall.IMPORT -> receive(message(call, Setup.Import.class));
       default -> answerForKey(call);
     };
   }
@@ -175,22 +179,47 @@ public final class HeldKeyService {
     }
   }
 
-  /** A repeated copy replaces the file, but neither resets the tries nor undoes a destruction. */
+  /**
+   * Anyone can send a copy, and checking it costs an RSA operation. So that comes after the cheap
+   * checks, for one copy at a time, and outside the service's lock.
+   */
   private HeldAnswer receive(Setup.Import given) {
     Ring.Agent agent = Standing.requireHeldAt(parts.ring(), given.name(), parts.node());
-    StoredKey stored = intake.receive(given, agent);
+    Optional<HeldAnswer> refusal = refusalOfCopy(agent);
+    if (refusal.isPresent()) {
+      return refusal.get();
+    }
+    StoredKey stored;
+    synchronized (importing) {
+      stored = intake.receive(given, agent);
+    }
+    return keep(stored, agent);
+  }
+
+  /** A repeated copy replaces the file, but neither resets the tries nor undoes a destruction. */
+  private Optional<HeldAnswer> refusalOfCopy(Ring.Agent agent) {
+    if (isHalted()) {
+      return Optional.of(haltedAnswer());
+    }
+    Optional<KeyState> locked = parts.history().state(agent.serial()).filter(KeyState::isLocked);
+    if (locked.isEmpty()
+        && folder.key(agent.serial()).filter(key -> !key.answers().isEmpty()).isPresent()) {
+      throw new EvidenceException("held:copy", "this node already has a copy that is in use");
+    }
+    return locked.map(state -> report(state, Octets.EMPTY));
+  }
+
+  private synchronized HeldAnswer keep(StoredKey stored, Ring.Agent agent) {
     destroyIfDue(stored);
+    Optional<HeldAnswer> refusal = refusalOfCopy(agent);
+    if (refusal.isPresent()) {
+      return refusal.get();
+    }
     KeyState before =
         parts
             .history()
             .state(agent.serial())
             .orElse(new KeyState(KeyState.CREATED, agent.name(), agent.serial(), 0, 0, ""));
-    if (before.isLocked()) {
-      return report(before, Octets.EMPTY);
-    }
-    if (folder.key(agent.serial()).filter(key -> !key.answers().isEmpty()).isPresent()) {
-      throw new EvidenceException("held:copy", "this node already has a copy that is in use");
-    }
     audit(before.then(KeyState.CREATED, before.wrong(), "copied").entry());
     folder.write(stored);
     return ok(Octets.EMPTY);
@@ -258,11 +287,11 @@ public final class HeldKeyService {
       if (state.kind().equals(KeyState.WRONG_PIN) && state.detail().equals(call.id().hex())) {
         return state.answer(HeldAnswer.WRONG_PIN, challenge);
       }
-      if (call.seen() > state.counter()) {
-        return report(log(state.rolledBack(call.seen())), Octets.EMPTY);
-      }
       if (state.isLocked()) {
         return report(state, challenge);
+      }
+      if (call.seen() > state.counter()) {
+        return report(log(state.rolledBack(call.seen() - state.counter())), Octets.EMPTY);
       }
       if (!call.challenge().equals(challenge)) {
         return state.answer(HeldAnswer.STALE, challenge);

@@ -12,12 +12,15 @@ import java.util.Set;
  * the key's file, decides about tries, locks and destruction.
  *
  * @param kind the kind of the entry
- * @param counter the number of events so far
+ * @param counter the number of events so far, including any that may be lost
  * @param wrong the wrong PINs since the last right one; {@link #MAX_WRONG} means locked
  * @param detail depends on the kind
  */
 record KeyState(String kind, String name, String serial, long counter, int wrong, String detail) {
   static final int MAX_WRONG = 5;
+
+  /** The most lost events that one lock skips. A card's claim needs no PIN, so it may be false. */
+  static final long MAX_LOST = 1L << 20;
 
   static final String CREATED = "held-created";
   static final String USED = "held-used";
@@ -31,7 +34,8 @@ record KeyState(String kind, String name, String serial, long counter, int wrong
 
   /** The state of a key that the log does not know: its tries are unknown, so it is locked. */
   static KeyState unlogged(String name, String serial) {
-    return new KeyState(LOCKED, name, serial, 0, MAX_WRONG, "the audit log does not know it");
+    return new KeyState(
+        LOCKED, name, serial, MAX_LOST, MAX_WRONG, "the audit log does not know it");
   }
 
   static Optional<KeyState> of(LogRecord entry) {
@@ -58,9 +62,9 @@ record KeyState(String kind, String name, String serial, long counter, int wrong
     return new KeyState(kind, name, serial, counter + 1, wrong, detail);
   }
 
-  /** Locks the key because events up to {@code seen} may be lost. */
-  KeyState rolledBack(long seen) {
-    long next = Math.max(counter, seen) + 1;
+  /** Locks the key because some events may be lost, and skips their numbers. */
+  KeyState rolledBack(long lost) {
+    long next = counter + Math.min(lost, MAX_LOST) + 1;
     return new KeyState(LOCKED, name, serial, next, MAX_WRONG, "the node's disk was rolled back");
   }
 

@@ -58,6 +58,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -307,6 +308,67 @@ class HeldKeyTest {
     assertThat(code(used)).isEqualTo(HeldAnswer.STALE);
     assertThatThrownBy(open(PIN)::verifyPin)
         .hasMessageContaining("locked: the node's disk was rolled back");
+  }
+
+  @Test
+  void aFalseCounterOnlyLocksTheKey() {
+    enrol();
+    claim(1L << 50);
+    long locked = status().counter();
+    List<String> consents = List.of(consent("bo"), consent("cy"));
+    claim(locked + 1);
+    claim(1L << 50);
+    assertThat(status().counter()).isEqualTo(locked);
+    unlock(consents);
+    open(PIN).verifyPin();
+    open(PIN).verifyPin();
+  }
+
+  @Test
+  void oneUnlockEndsARollback() throws IOException {
+    enrol();
+    for (boolean restored : List.of(false, true)) {
+      Map<Path, byte[]> disk = node.files("");
+      IntStream.range(0, 4).forEach(i -> open(PIN).verifyPin());
+      node.restart(disk);
+      if (restored) {
+        node.log().commit(List.of(new Restoration("id", "copy", "operator").entry()));
+      }
+      assertThatThrownBy(open(PIN)::verifyPin).hasMessageContaining("rolled back");
+      unlock(List.of(consent("bo"), consent("cy")));
+      open(PIN).verifyPin();
+    }
+  }
+
+  /** Calls with the card file, a wrong PIN and a false counter. */
+  private void claim(long seen) {
+    Octets authKey = stored.get().copies().get(0).authKey();
+    SmallCard stolen = stored.get().with(new SmallCard.Copy(node.name, authKey, seen));
+    HeldCard thief = HeldCard.open(stolen, "000000".toCharArray(), this::post, change -> {});
+    assertThatThrownBy(thief::verifyPin).hasMessageContaining("locked");
+  }
+
+  @Test
+  void aFalseCopyIsRefusedWithoutTheServicesLock() throws Exception {
+    enrol();
+    Octets key = file().agreementKey();
+    byte[] zeros = new byte[32];
+    Setup setup = Setup.seal(key, zeros, Octets.of(zeros), Octets.of(zeros), 0);
+    Setup.Import copy =
+        new Setup.Import("ada", new Setup.Parcel(key, Octets.of(new byte[64])), setup);
+    byte[] call = Json.write(HeldCall.plain(HeldCall.IMPORT, serial(), Json.write(copy)));
+    assertThat(detailWhileBusy(call)).contains("a copy that is in use");
+    node.folder.erase(serial());
+    assertThat(detailWhileBusy(call)).contains("for another node or card");
+  }
+
+  private String detailWhileBusy(byte[] call) throws Exception {
+    HeldKeyService service = node.service();
+    synchronized (service) {
+      byte[] answer =
+          CompletableFuture.supplyAsync(() -> service.call(call)).get(20, TimeUnit.SECONDS);
+      return Json.read("answer", answer, HeldAnswer.class).detail();
+    }
   }
 
   @Test
