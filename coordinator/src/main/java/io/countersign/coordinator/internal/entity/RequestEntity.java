@@ -251,7 +251,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
             visible
                 ? new CoordinatorCommand.Chains(
                     steps.quorumView(current(stored)).chainsOf(asked.agent(), asked.inPerson()),
-                    steps.quorumView(stored).offersFor(asked.agent()))
+                    steps.quorumView(stored).unlocking().offersFor(asked.agent()))
                 : new CoordinatorCommand.NotFound(id));
     return Effect().none();
   }

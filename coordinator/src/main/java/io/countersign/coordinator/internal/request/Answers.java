@@ -49,7 +49,7 @@ final class Answers {
   /** Sends the devices their answers, and asks machines for those that are missing. */
   static void relay(TransitionBuilder step) {
     for (String device : QuorumView.of(step).devices()) {
-      ShareAccess access = QuorumView.of(step).access(device);
+      ShareAccess access = QuorumView.of(step).unlocking().access(device);
       if (!access.offer().isEmpty()) {
         deliver(step, device, access);
         machines(step, device, access).forEach(machine -> ask(step, machine, access));
@@ -93,7 +93,7 @@ final class Answers {
     QuorumView view = QuorumView.of(step);
     boolean settled =
         last.reply().isPresent()
-            && view.access(device).answers().stream()
+            && view.unlocking().access(device).answers().stream()
                 .allMatch(entry -> entry.verdict() == StoredAnswers.Verdict.COUNTED)
             && !(step.stored().isUnlock() && view.isComplete(device));
     return last.last().plus(settled ? REMINDER : VERDICT);
@@ -146,7 +146,7 @@ final class Answers {
                 .agent(agent, message.device())
                 .filter(machine -> machine.node().equals(node))
                 .isPresent()
-            && QuorumView.of(step).access(message.device()).owing().contains(agent);
+            && QuorumView.of(step).unlocking().access(message.device()).owing().contains(agent);
     if (wanted) {
       given(message.device(), message.answer(), step.seconds()).ifPresent(step::emit);
     }
@@ -195,7 +195,7 @@ final class Answers {
     return view.devices().stream()
         .anyMatch(
             device ->
-                view.access(device).awaitsVerdict()
+                view.unlocking().access(device).awaitsVerdict()
                     && !isOverdue(step.progress().answers(), device, step.now()));
   }
 
@@ -203,7 +203,7 @@ final class Answers {
   static void settleUnlock(TransitionBuilder step) {
     QuorumView view = QuorumView.of(step);
     if (view.devices().stream()
-        .allMatch(device -> view.access(device).way() == ShareAccess.Way.OPEN)) {
+        .allMatch(device -> view.unlocking().access(device).way() == ShareAccess.Way.OPEN)) {
       step.emit(new RequestEvent.Unlocked(step.seconds()));
       step.emit(new RequestEvent.Expired(step.seconds()));
     } else if (!view.planner().isPossible()) {

@@ -147,7 +147,7 @@ public final class Decisions {
   private Optional<RequestEvent> answered(String agent, AddressedAnswer given, boolean approves) {
     String device = given.device();
     requireOwn("unlock:answer", Name.printable(given.answer().agent()), agent);
-    if (!quorumView.offersFor(agent).containsKey(device)) {
+    if (!quorumView.unlocking().offersFor(agent).containsKey(device)) {
       return Optional.empty();
     }
     check(

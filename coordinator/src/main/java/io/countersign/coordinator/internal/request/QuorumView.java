@@ -2,7 +2,6 @@ package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.internal.delegation.DelegationBook;
 import io.countersign.coordinator.internal.event.RequestState;
-import io.countersign.coordinator.internal.health.Health;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.KeyRecord;
@@ -44,9 +43,9 @@ public final class QuorumView {
   private final Map<String, Map<String, SignedApproval>> approvals;
   private final Map<String, Quorum> quorums;
   private final IdentityHashMap<SignedApproval, Optional<Acting>> actings = new IdentityHashMap<>();
-  private final Map<String, ShareAccess> accesses = new HashMap<>();
   private @Nullable List<String> devices;
   private @Nullable Planner planner;
+  private @Nullable UnlockView unlocking;
 
   public QuorumView(Ring ring, RequestState stored, TransientState progress, StepContext context) {
     this.ring = ring;
@@ -92,12 +91,22 @@ public final class QuorumView {
       List<Candidate> candidates =
           stored.resolved().key().record().devices().stream()
               .filter(device -> devices().contains(device.name()))
-              .map(this::candidate)
+              .map(new Candidates(this, ring, stored, progress, context)::of)
               .toList();
       known =
           new Planner(
               candidates, stored.isUnlock() ? candidates.size() : stored.resolved().threshold());
       planner = known;
+    }
+    return known;
+  }
+
+  /** Returns the view of this request's access to locked shares. */
+  public UnlockView unlocking() {
+    UnlockView known = unlocking;
+    if (known == null) {
+      known = new UnlockView(this, ring, stored, progress, context);
+      unlocking = known;
     }
     return known;
   }
@@ -122,79 +131,11 @@ public final class QuorumView {
     return known;
   }
 
-  /** Returns this request's access to a device's share. */
-  ShareAccess access(String device) {
-    String key = stored.resolved().key().name();
-    boolean locked =
-        ring.policy().custody().isLocked(key)
-            || context.health().locks().of(device, key).isPresent();
-    if (!locked || !stored.isOpen() || !devices().contains(device)) {
-      return ShareAccess.OPEN;
-    }
-    return accesses.computeIfAbsent(
-        device,
-        name ->
-            ShareAccess.of(
-                name,
-                decided(),
-                quorum(name),
-                approvals(name).keySet(),
-                context.health(),
-                progress.answers()));
-  }
-
   /** Returns true if a device needs no further approval or unlock answer. */
   boolean isComplete(String device) {
     return !devices().contains(device)
-        || (stored.isUnlock() && access(device).way() == ShareAccess.Way.OPEN)
-        || (isQuorate(device) && access(device).missing() == 0);
-  }
-
-  /**
-   * Returns the offers that an agent's card has yet to answer, by device. An offer is empty if its
-   * device is down.
-   */
-  public Map<String, String> offersFor(String agent) {
-    Map<String, String> offers = new TreeMap<>();
-    for (String device : devicesOf(agent)) {
-      ShareAccess access = access(device);
-      if (access.way() == ShareAccess.Way.ANSWERS
-          && stored.history().answers().takes(device, agent)) {
-        offers.put(device, access.offer());
-      }
-    }
-    return offers;
-  }
-
-  /** Returns sentences on who must approve again and on shares that stay locked. */
-  List<String> unlockHints() {
-    Map<String, List<String>> again = new TreeMap<>();
-    List<String> hints = new ArrayList<>();
-    for (String device : devices()) {
-      access(device).wanted().stream()
-          .filter(agent -> ring.agent(agent).filter(this::decidesManually).isPresent())
-          .forEach(agent -> again.computeIfAbsent(agent, same -> new ArrayList<>()).add(device));
-      progress
-          .answers()
-          .reply(device)
-          .filter(
-              reply -> reply.again().isEmpty() && !reply.problem().isEmpty() && isQuorate(device))
-          .ifPresent(reply -> hints.add(device + ": " + reply.problem()));
-    }
-    again.forEach(
-        (agent, at) ->
-            hints.add(
-                "%s must approve again, to unlock %s (restarted, or down at the time)"
-                    .formatted(agent, String.join(", ", at))));
-    if (devices().stream().anyMatch(this::awaitsUnlockRequest)) {
-      hints.add("run 'countersign unlock " + stored.resolved().key().name() + "'");
-    }
-    return hints;
-  }
-
-  private boolean awaitsUnlockRequest(String device) {
-    return access(device).way() == ShareAccess.Way.LOCKED
-        && context.health().device(device).filter(Health.Device::reachable).isPresent();
+        || (stored.isUnlock() && unlocking().access(device).way() == ShareAccess.Way.OPEN)
+        || (isQuorate(device) && unlocking().access(device).missing() == 0);
   }
 
   /** Returns the ring's rule for a device's approvals. */
@@ -214,7 +155,7 @@ public final class QuorumView {
   /**
    * Returns the state that holds the approvers' decisions: for an open use, that of its mandate.
    */
-  private RequestState decided() {
+  RequestState decided() {
     return progress.mandate().orElse(stored);
   }
 
@@ -250,12 +191,12 @@ public final class QuorumView {
     return context.delegations();
   }
 
-  private StandIns standIns(String device) {
+  StandIns standIns(String device) {
     return new StandIns(quorum(device), context.delegations(), context.wallClock());
   }
 
   /** Returns the approvers, delegates and holders who count at a device. */
-  private Set<String> counted(String device) {
+  Set<String> counted(String device) {
     Set<String> names = new TreeSet<>(approvals(device).keySet());
     approvals(device)
         .values()
@@ -461,7 +402,7 @@ public final class QuorumView {
     if (stored.isOpen() && !stored.isUse() && !planner().approvalsComplete()) {
       for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
         if (!isExcluded(device.index()) && !isComplete(device.name())) {
-          for (String agent : access(device.name()).wanted()) {
+          for (String agent : unlocking().access(device.name()).wanted()) {
             if (isPerson(agent)) {
               people.add(agent);
               Optional.ofNullable(approvals(device.name()).get(agent))
@@ -564,63 +505,6 @@ public final class QuorumView {
     return !ring.revokes(agent)
         && Renewal.cardEnd(agent, stored.resolved().request())
             >= context.expiryClock().getEpochSecond();
-  }
-
-  private Candidate candidate(KeyRecord.Device device) {
-    String name = device.name();
-    Health health = context.health();
-    Optional<Health.Device> state = health.device(name);
-    TransientState.Strike strike = progress.strikes().get(name);
-    List<String> open = new ArrayList<>();
-    List<String> away = new ArrayList<>();
-    ShareAccess access = access(name);
-    List<Ring.Agent> agents = askable(name);
-    access.owing().forEach(agent -> ring.agent(agent, name).ifPresent(agents::add));
-    int need = Math.max(need(name), access.need());
-    int missing =
-        isComplete(name) ? 0 : Math.max(need(name) - approvals(name).size(), access.missing());
-    for (Ring.Agent agent : agents) {
-      TransientState.Ask ask = progress.asks().get(agent.name());
-      boolean declined = ask != null && ask.declined().isPresent();
-      boolean there = isPerson(agent.name()) || health.canAsk(agent.name(), agent.node());
-      boolean helps =
-          !isQuorate(name) || access.missing() == 0 || access.keepers().contains(agent.name());
-      (there && !declined && helps && !isBlocked(agent.name(), name) ? open : away)
-          .add(agent.name());
-    }
-    return new Candidate(
-        device.index(),
-        name,
-        health.couldUse(name, stored.resolved().shareName())
-            && access.way() != ShareAccess.Way.LOCKED,
-        state.map(Health.Device::late).orElse(true)
-            || context.latencies().isAvoided(name, context.monotonicNow()),
-        isResting(name)
-            || (access.awaitsVerdict()
-                && Answers.isOverdue(progress.answers(), name, context.monotonicNow())),
-        isExcluded(device.index()),
-        state.map(Health.Device::load).orElse(0),
-        strike == null ? 0 : strike.count(),
-        need - missing,
-        need,
-        open,
-        away,
-        Set.copyOf(approvals(name).keySet()),
-        awaitsUnlockRequest(name),
-        overlap(name, open, away));
-  }
-
-  private Candidate.Overlap overlap(String device, List<String> open, List<String> away) {
-    if (ring.policy().delegations().roles().isEmpty() || isQuorate(device)) {
-      return Candidate.Overlap.NONE;
-    }
-    Set<String> all = new TreeSet<>(approvals(device).keySet());
-    List<String> fresh = open.stream().filter(agent -> !all.contains(agent)).toList();
-    all.addAll(open);
-    all.addAll(away);
-    StandIns standIns = standIns(device);
-    return new Candidate.Overlap(
-        standIns.surplus(fresh, counted(device)), standIns.surplus(all, Set.of()));
   }
 
   /** Returns the earliest time at which a device's backoff ends. */

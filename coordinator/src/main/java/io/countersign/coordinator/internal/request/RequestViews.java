@@ -86,7 +86,7 @@ public final class RequestViews {
           .distinct()
           .forEach(parts::add);
     }
-    parts.addAll(quorumView.unlockHints());
+    parts.addAll(quorumView.unlocking().unlockHints());
     parts.remove("");
     return String.join("; ", parts);
   }
@@ -134,7 +134,7 @@ public final class RequestViews {
                     .anyMatch(
                         device ->
                             !quorumView.approvals(device).containsKey(name)
-                                || quorumView.access(device).wanted().contains(name)));
+                                || quorumView.unlocking().access(device).wanted().contains(name)));
     return List.copyOf(names);
   }
 

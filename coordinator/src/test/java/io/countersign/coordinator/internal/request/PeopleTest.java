@@ -302,7 +302,7 @@ class PeopleTest {
     bench.down("device-3");
     bench.tick(Duration.ZERO);
 
-    assertThat(bench.last.quorumView().offersFor("ada"))
+    assertThat(bench.last.quorumView().unlocking().offersFor("ada"))
         .isEqualTo(Map.of("device-1", "offer", "device-2", "offer", "device-3", ""));
     assertThat(refusal("ada", answers("ada"))).isEqualTo("unlock:answer");
     assertThat(refusal("ada", approvals("ada", 600) + " " + answers("bo")))
@@ -313,7 +313,7 @@ class PeopleTest {
   @Test
   void aKeyWithUnlockArmingWaitsUntilItIsArmed() {
     startLocked(Custody.Storage.ARMING);
-    assertThat(bench.last.quorumView().offersFor("ada")).isEmpty();
+    assertThat(bench.last.quorumView().unlocking().offersFor("ada")).isEmpty();
     approve("ada");
     approve("bo");
     assertThat(bench.view().missing())
