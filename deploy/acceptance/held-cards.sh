@@ -13,6 +13,8 @@ uses() { says "$1" "$2" at ada card enrol --force --pin-file "$3.pin"; }
 pid() { pgrep -f "java.*$nodes/$1/node.conf" | head -1; }
 # random NODE: the random number under which it stores ada's key.
 random() { grep -o '"random":"[^"]*"' "$nodes/$1/held/$serial.key"; }
+# scan ARGUMENT...: searches for the private exponent and the P-256 scalar, which it unwraps with ada's card and PIN.
+scan() { ring_java io.countersign.deploy.guards.SecretScan --held ada.card ada.pin "$nodes/vault-1" "$@"; }
 
 for person in ada bo cy wrong new; do echo "the PIN of $person" >$person.pin; done
 for person in bo cy; do says 0 '' at $person card new $person; done
@@ -47,8 +49,11 @@ gdb -nx -batch -iex 'set auto-solib-add off' -p "$(pid vault-1)" -ex 'set dump-e
 grep -q '^Saved corefile' gdb.log || fail "no core: $(tail -3 gdb.log)"
 say "took a core of the idle node"
 says 0 'no prime' ring_java io.countersign.deploy.guards.FactorScan ada.enrol ada.card "$nodes"/vault-{1,2} core
-rm core
 say "P1, P4: the card, both nodes' folders and the idle node's core have $(cat said)"
+says 0 ': all found' scan plant planted.bin
+says 0 'found: none' scan none PRIVATE_EXPONENT,AGREEMENT_KEY ada.card "$nodes"/vault-{1,2} core
+rm core planted.bin
+say "P1, P4: nor do they have the private exponent or the P-256 scalar:$(tr -s ' ' <said)"
 
 for left in 4 3 2; do uses 1 "$left tries left" wrong; done
 says 0 '' "$countersign" node kill vault-1

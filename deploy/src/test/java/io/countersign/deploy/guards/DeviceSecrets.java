@@ -53,7 +53,8 @@ final class DeviceSecrets {
     PASSPHRASE,
     AGREEMENT_KEY,
     BEAT_KEY,
-    SATELLITE_KEY
+    SATELLITE_KEY,
+    PRIVATE_EXPONENT
   }
 
   /** A secret, whose bytes are never printed. */

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>COPY is a copy of the device's directory taken before anything was destroyed. The kinds are
- * those of {@link Kind}.
+ * those of {@link Kind}. For a server-held key, {@code --held CARD PIN_FILE NODE_DIRECTORY} takes
+ * the place of COPY.
  */
 public final class SecretScan {
   private final List<Secret> secrets;
@@ -42,13 +43,20 @@ public final class SecretScan {
   }
 
   public static void main(String[] args) throws IOException, GeneralSecurityException {
-    SecretScan scan = new SecretScan(DeviceSecrets.of(Path.of(args[0])));
+    boolean held = args[0].equals("--held");
+    SecretScan scan =
+        new SecretScan(
+            held
+                ? HeldSecrets.of(Path.of(args[1]), Path.of(args[2]), Path.of(args[3]))
+                : DeviceSecrets.of(Path.of(args[0])));
+    int mode = held ? 4 : 1;
     boolean good =
-        switch (args[1]) {
-          case "plant" -> scan.plant(Path.of(args[2]));
+        switch (args[mode]) {
+          case "plant" -> scan.plant(Path.of(args[mode + 1]));
           case "none", "some" ->
-              scan.look(args[1], args[2], Arrays.copyOfRange(args, 3, args.length));
-          default -> throw new IllegalArgumentException("plant, none or some, got " + args[1]);
+              scan.look(
+                  args[mode], args[mode + 1], Arrays.copyOfRange(args, mode + 2, args.length));
+          default -> throw new IllegalArgumentException("plant, none or some, got " + args[mode]);
         };
     System.exit(good ? 0 : 1);
   }
