@@ -65,7 +65,8 @@ class DelegationDeskTest {
   private final TestPeople people = new TestPeople(Asking.RING);
   private final List<String> log = new ArrayList<>();
   private final List<byte[]> calls = new ArrayList<>();
-  private final DeskHistory history = new DeskHistory();
+  private DeskHistory history = new DeskHistory();
+  private long validFor = 3600;
   private final Path folder;
   private Instant now = Asking.NOW;
   private String unloggable = "";
@@ -209,7 +210,7 @@ class DelegationDeskTest {
   }
 
   @Test
-  void anAcceptedRollbackEndsOnlyDelegationsWithACount() throws InterruptedException {
+  void anAcceptedRollbackEndsEveryEarlierSubstitution() {
     String counted = delegate(1, 5);
     String unlimited = install(1, 0);
     DeskHistory earlier = new DeskHistory();
@@ -217,8 +218,62 @@ class DelegationDeskTest {
 
     earlier.records(now).orElseThrow().forEach(history::accept);
 
-    refused("ben", APPROVE, counted, REQUEST, "lost its count");
-    assertThat(act("ben", APPROVE, unlimited, REQUEST).signed()).isNotEmpty();
+    refused("ben", APPROVE, counted, REQUEST, "rollback");
+    refused("ben", APPROVE, unlimited, REQUEST, "rollback");
+  }
+
+  @Test
+  void theIdAloneRevokesAndAnOlderFileDoesNotUndoIt() throws InterruptedException, IOException {
+    String certificate = delegate(1, 0);
+    DelegationCertificate terms = DelegationCertificate.read(certificate);
+    Path file = folder.resolve(terms.id() + ".copy");
+    byte[] before = Files.readAllBytes(file);
+    Revocation byId = new Revocation(1, terms.ring(), "ada", terms.id(), 1, now.getEpochSecond());
+    assertThat(client.revoke(byId.sign(terms.card(), card("ada")::sign)))
+        .containsExactly(certificate);
+
+    Files.write(file, before);
+    restartFromSnapshot();
+
+    refused("ben", APPROVE, certificate, REQUEST, "is revoked");
+    assertThat(hasKey(certificate)).isFalse();
+  }
+
+  @Test
+  void anOlderFileRevivesNoWithdrawnStatement() throws InterruptedException, IOException {
+    String certificate = delegate(2, 0);
+    assertThat(act("ben", APPROVE, certificate, REQUEST).missing()).isOne();
+    Path file =
+        folder.resolve(
+            DelegationCertificate.read(certificate).id() + "." + REQUEST.id().hex() + ".ballot");
+    byte[] before = Files.readAllBytes(file);
+    assertThat(act("ben", Dissent.WITHDRAW, certificate, REQUEST).signed()).isEmpty();
+
+    Files.write(file, before);
+    restartFromSnapshot();
+
+    refused("ben", APPROVE, certificate, REQUEST, "later statement");
+    assertThat(act("cy", APPROVE, certificate, REQUEST).missing()).isOne();
+    now = now.plusSeconds(1);
+    assertThat(act("ben", APPROVE, certificate, REQUEST).signed()).isNotEmpty();
+  }
+
+  @Test
+  void theShortestLifetimeOfTheSignersApplies() throws InterruptedException {
+    String certificate = delegate(2, 0);
+    validFor = 60;
+    assertThat(act("ben", APPROVE, certificate, REQUEST).missing()).isOne();
+    validFor = 3600;
+
+    assertThat(verified(act("cy", APPROVE, certificate, REQUEST)).approval().expires())
+        .isEqualTo(now.getEpochSecond() + 60);
+  }
+
+  private void restartFromSnapshot() {
+    Stream<LogRecord> snapshot = history.records(now).orElseThrow();
+    history = new DeskHistory();
+    snapshot.forEach(history::accept);
+    desk = started();
   }
 
   @Test
@@ -389,7 +444,8 @@ class DelegationDeskTest {
     String id = certificate.isEmpty() ? "" : DelegationCertificate.read(certificate).id();
     Statement said = Statement.of(person, act, id.isEmpty() ? "desk" : "ada", id, request, now);
     Matter matter =
-        new Matter(request.jws().text(), Octets.of(Asking.DOCUMENT), chains, Map.of(), 3600, "why");
+        new Matter(
+            request.jws().text(), Octets.of(Asking.DOCUMENT), chains, Map.of(), validFor, "why");
     return client.act(card(person), said.sign(card(person).serial(), card(person)::sign), matter);
   }
 

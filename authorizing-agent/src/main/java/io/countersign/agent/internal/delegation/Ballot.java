@@ -8,21 +8,29 @@ import io.countersign.protocol.evidence.internal.delegation.Statement;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The latest statement of each delegate on one request.
  *
  * @param notAfter the end of the request, after which the ballot is deleted
  * @param statements compact JWS by delegate
+ * @param validFor by delegate, the longest that they let the approval count, in seconds
  * @param approved true once the key has signed an approval
  */
 @ReadsUpTo(Ballot.VERSION)
 record Ballot(
-    int v, String request, long notAfter, Map<String, String> statements, boolean approved) {
+    int v,
+    String request,
+    long notAfter,
+    Map<String, String> statements,
+    Map<String, Long> validFor,
+    boolean approved) {
   static final int VERSION = 1;
 
   static Ballot empty(SignedRequest signed) {
-    return new Ballot(VERSION, signed.id().hex(), signed.request().notAfter(), Map.of(), false);
+    return new Ballot(
+        VERSION, signed.id().hex(), signed.request().notAfter(), Map.of(), Map.of(), false);
   }
 
   /**
@@ -30,7 +38,7 @@ record Ballot(
    *
    * @throws EvidenceException if it would undo a refusal or a later statement
    */
-  Ballot with(String text) {
+  Ballot with(String text, long seconds) {
     Statement said = Statement.read(text);
     String stored = statements.get(said.agent());
     if (stored != null) {
@@ -52,11 +60,19 @@ record Ballot(
     }
     Map<String, String> all = new TreeMap<>(statements);
     all.put(said.agent(), text);
-    return new Ballot(v, request, notAfter, all, approved);
+    Map<String, Long> limits = new TreeMap<>(validFor);
+    limits.put(said.agent(), seconds);
+    return new Ballot(v, request, notAfter, all, limits, approved);
+  }
+
+  Ballot without(Predicate<Statement> lapsed) {
+    Map<String, String> rest = new TreeMap<>(statements);
+    rest.values().removeIf(text -> lapsed.test(Statement.read(text)));
+    return new Ballot(v, request, notAfter, rest, validFor, approved);
   }
 
   Ballot asApproved() {
-    return new Ballot(v, request, notAfter, statements, true);
+    return new Ballot(v, request, notAfter, statements, validFor, true);
   }
 
   /** Returns a delegate's statement if it is for this act. */

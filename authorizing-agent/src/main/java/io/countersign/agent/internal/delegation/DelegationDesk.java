@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
@@ -36,6 +37,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   /** The most certificates of one person that have a copy of the key at a time. */
   private static final int MAX_OPEN = 16;
 
+  private static final String USED_UP = "is used up: its count was ";
   private static final int MAX_HOLDERS = 32;
   private static final Duration TIDY_EVERY = Duration.ofHours(1);
 
@@ -149,17 +151,33 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
     }
     requireUsable(copy, ring);
     Motion motion = Motion.verified(ring, clock.instant(), copy, call.statement(), call.matter());
-    Ballot before = folder.ballot(copy, motion.signed());
-    Ballot ballot = before.with(call.statement());
+    require(
+        !history.isWithdrawn(copy, said),
+        "delegation:replay",
+        said.agent()
+            + " has made a later statement on this request: check the clock, and try again");
+    Ballot before =
+        folder.ballot(copy, motion.signed()).without(one -> history.isWithdrawn(copy, one));
+    Ballot ballot = before.with(call.statement(), call.matter().validFor());
     if (copy.hasEnded()) {
       return copy.last();
     }
     if (!ballot.equals(before)) {
       host.audit(
           LogEntry.of(
-              "delegation-statement",
+              DeskHistory.STATEMENT,
               said.request(),
-              fields(copy, Map.of("delegate", said.agent(), "act", said.act()))));
+              fields(
+                  copy,
+                  Map.of(
+                      "delegate",
+                      said.agent(),
+                      "act",
+                      said.act(),
+                      "issued",
+                      said.issued(),
+                      "until",
+                      ballot.notAfter() + SignedRequest.CLOCK_SKEW_SECONDS))));
       folder.write(copy, ballot);
     }
     if (said.act().equals(Dissent.WITHDRAW) && !ballot.approved()) {
@@ -174,7 +192,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   }
 
   private static String usedUp(Copy copy) {
-    return "is used up: its count was " + copy.used().size();
+    return USED_UP + copy.used().size();
   }
 
   private static boolean isLastUse(Copy copy, Statement said) {
@@ -184,7 +202,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   }
 
   private Outcome use(Motion motion, Ballot ballot, List<String> statements, ClearKey key) {
-    Outcome outcome = motion.sign(key, statements);
+    Outcome outcome = motion.sign(key, statements, ballot);
     Copy copy = motion.copy();
     host.audit(
         LogEntry.of(
@@ -226,18 +244,19 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
     }
   }
 
+  /** Ignores the revocation's end date, which a caller with only the id cannot know. */
   private synchronized Outcome revoke(DeskCalls.Revoke call) {
     Ring ring = current.snapshot();
     Revocation revocation = Revocation.verified(call.revocation(), ring);
     Copy copy = copy(revocation.principal(), revocation.certificate(), ring);
     require(
-        copy.terms().filter(revocation::revokes).isPresent(),
+        copy.principal().equals(revocation.principal()),
         "delegation:statement",
         "only " + copy.principal() + " can revoke this delegation");
     if (!copy.hasEnded() || !copy.last().equals(Outcome.NOTHING)) {
       end(copy, "is revoked", Outcome.NOTHING);
     }
-    return Outcome.NOTHING;
+    return Outcome.done(List.of(), List.of(copy.certificate()), List.of());
   }
 
   /** Until a record has the role, its command is repeated and must get the same key. */
@@ -339,8 +358,14 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   }
 
   private Copy endIfDue(Copy copy, Ring ring) {
-    if (!copy.hasEnded() && copy.terms().filter(history::hasLostCount).isPresent()) {
-      return end(copy, "ended when a rollback of the node's disk lost its count", Outcome.NOTHING);
+    // A last use that is only in the log must stay repeatable; the count refuses any other.
+    Optional<String> logged =
+        history.ending(copy).filter(why -> !why.equals(copy.ended()) && !why.startsWith(USED_UP));
+    if (logged.isPresent()) {
+      return end(copy, logged.get(), Outcome.NOTHING);
+    }
+    if (!copy.hasEnded() && copy.terms().filter(history::precedesGap).isPresent()) {
+      return end(copy, "ended with a rollback of the node's disk", Outcome.NOTHING);
     }
     return copy.hasEnded()
         ? copy
@@ -351,7 +376,9 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
 
   private Copy end(Copy copy, String reason, Outcome last) {
     Copy ended = copy.ending(reason, last);
-    host.audit(LogEntry.of("delegation-ended", fields(copy, Map.of("reason", reason))));
+    Map<String, Object> fields = fields(copy, Map.of("reason", reason));
+    copy.terms().ifPresent(terms -> fields.put("until", terms.until()));
+    host.audit(LogEntry.of(DeskHistory.ENDED, fields));
     folder.write(ended);
     copies.forget(copy);
     return ended;

@@ -13,7 +13,7 @@ public final class DeskCalls {
   /** Takes an {@link Act} and returns an {@link Outcome}. */
   static final String ACT = "/v1/delegation/act";
 
-  /** Takes a {@link Revoke} and returns an {@link Outcome}. */
+  /** Takes a {@link Revoke} and returns an {@link Outcome} with the certificate as signed. */
   static final String REVOKE = "/v1/delegation/revoke";
 
   /** Takes a {@link NewRole} and returns a {@link RoleKey}. */

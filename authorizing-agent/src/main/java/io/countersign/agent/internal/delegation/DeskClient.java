@@ -37,9 +37,13 @@ public record DeskClient(Ring ring, String node, Transport transport) {
         key -> new DeskCalls.Act(statement, matter, key));
   }
 
-  /** Has the node destroy the copy that a signed revocation names. Idempotent. */
-  public void revoke(String revocation) throws InterruptedException {
-    Outcome unused = post(DeskCalls.REVOKE, new DeskCalls.Revoke(revocation), Outcome.class);
+  /**
+   * Has the node destroy the copy that a signed revocation names. Idempotent.
+   *
+   * @return the copy's certificate, unverified
+   */
+  public List<String> revoke(String revocation) throws InterruptedException {
+    return post(DeskCalls.REVOKE, new DeskCalls.Revoke(revocation), Outcome.class).signed();
   }
 
   /**

@@ -1,12 +1,14 @@
 package io.countersign.agent.internal.delegation;
 
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogMemory;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.log.Rollback;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +17,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The uses of certificates with a count, replayed from the audit log, so that an older file revives
- * none. Thread-safe.
+ * The counted uses, the ends of certificates and the withdrawals, replayed from the audit log, so
+ * that an older file undoes none. Thread-safe.
  */
 public final class DeskHistory implements LogMemory {
+  static final String ENDED = "delegation-ended";
+  static final String STATEMENT = "delegation-statement";
   private static final String COUNTED = "delegation-counted";
 
   /** Stands for the latest accepted rollback or restore in a snapshot. */
@@ -31,6 +35,10 @@ public final class DeskHistory implements LogMemory {
   }
 
   private final Set<Use> uses = new LinkedHashSet<>();
+
+  /** The latest end of each certificate, and each delegate's latest dissent on a request. */
+  private final Map<List<String>, LogRecord> latest = new LinkedHashMap<>();
+
   private long gap;
 
   static LogEntry counted(DelegationCertificate terms, String request) {
@@ -44,6 +52,15 @@ public final class DeskHistory implements LogMemory {
       uses.add(
           new Use(
               record.text("delegation"), record.request().orElseThrow(), record.number("until")));
+    } else if (kind.equals(ENDED) && record.has("until")) {
+      latest.put(List.of(record.text("delegation")), record);
+    } else if (kind.equals(STATEMENT)
+        && record.has("until")
+        && !record.text("act").equals(Statement.APPROVE)) {
+      latest.put(
+          List.of(
+              record.text("delegation"), record.request().orElseThrow(), record.text("delegate")),
+          record);
     } else if (kind.equals(GAP)) {
       gap = record.number("at");
     } else if (kind.equals(Rollback.ACCEPTED) || kind.equals(Restoration.RESTORED)) {
@@ -54,11 +71,14 @@ public final class DeskHistory implements LogMemory {
   @Override
   public synchronized Optional<Stream<LogRecord>> records(Instant now) {
     uses.removeIf(use -> use.until() < now.getEpochSecond());
+    latest.values().removeIf(record -> record.number("until") < now.getEpochSecond());
     Stream<LogEntry> lost =
         gap == 0 ? Stream.empty() : Stream.of(LogEntry.of(GAP, Map.of("at", gap)));
     return Optional.of(
-        Stream.concat(lost, List.copyOf(uses).stream().map(Use::entry))
-            .map(entry -> LogRecord.of(now, entry)));
+        Stream.concat(
+            Stream.concat(lost, List.copyOf(uses).stream().map(Use::entry))
+                .map(entry -> LogRecord.of(now, entry)),
+            List.copyOf(latest.values()).stream()));
   }
 
   /** Returns the copy with every use that the log knows. */
@@ -73,8 +93,21 @@ public final class DeskHistory implements LogMemory {
     return copy;
   }
 
-  /** Returns true if uses of a certificate with a count may be among lost entries. */
-  synchronized boolean hasLostCount(DelegationCertificate terms) {
-    return terms.count() > 0 && terms.notBefore() <= gap;
+  /** Returns the reason for which the log has ended a certificate. */
+  synchronized Optional<String> ending(Copy copy) {
+    return Optional.ofNullable(latest.get(List.of(copy.id()))).map(end -> end.text("reason"));
+  }
+
+  /** Returns true for an approval that its signer has since withdrawn or refused. */
+  synchronized boolean isWithdrawn(Copy copy, Statement said) {
+    LogRecord dissent = latest.get(List.of(copy.id(), said.request(), said.agent()));
+    return dissent != null
+        && said.act().equals(Statement.APPROVE)
+        && said.issued() <= dissent.number("issued");
+  }
+
+  /** Returns true if a certificate's uses, withdrawals or revocation may be among lost entries. */
+  synchronized boolean precedesGap(DelegationCertificate terms) {
+    return terms.notBefore() <= gap;
   }
 }

@@ -89,15 +89,19 @@ record Motion(
     return new Outcome(signers, need() - signers.size(), others, List.of(), List.of(), List.of());
   }
 
-  /** Signs the approvals and unlock answers, or the dissent. */
-  Outcome sign(ApproverCard key, List<String> statements) {
+  /** Signs the approvals and unlock answers, valid for the shortest time asked, or the dissent. */
+  Outcome sign(ApproverCard key, List<String> statements, Ballot ballot) {
     Via via = new Via(copy.certificate(), statements);
     Acting acting = via.verified(copy.principal(), said.act(), signed, ring, now).orElseThrow();
     OwnHand hand = OwnHand.onBehalf(ring, acting, via, key, () -> now);
     List<String> made = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     if (approves()) {
-      Duration validFor = Duration.ofSeconds(matter.validFor());
+      Duration validFor =
+          Duration.ofSeconds(
+              acting.names().stream()
+                  .mapToLong(name -> ballot.validFor().getOrDefault(name, Long.MAX_VALUE))
+                  .reduce(matter.validFor(), Math::min));
       hand.approveAll(signed.id(), matter.request(), content(), matter.chains(), validFor)
           .forEach(approval -> made.add(approval.jws().text()));
       made.addAll(

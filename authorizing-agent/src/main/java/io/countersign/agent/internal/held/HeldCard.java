@@ -142,6 +142,16 @@ public final class HeldCard implements ApproverCard {
             (ECPublicKey) shown.agreementKey().orElseThrow(), peer -> use(HeldCall.AGREE, peer)));
   }
 
+  /** Returns the first of these nodes that accepts the PIN. */
+  public synchronized String firstServing(List<String> nodes) {
+    List<String> known = nodes.stream().filter(card.nodes()::contains).toList();
+    if (known.isEmpty()) {
+      throw new CardException("none of " + nodes + " has a copy of the key of " + name());
+    }
+    byte[] unused = use(HeldCall.VERIFY, new byte[0], known);
+    return preferred;
+  }
+
   /** Passes a payload and the clear key to a node's {@link HeldKeyService.Hooks#delegate}. */
   public synchronized byte[] delegate(String node, byte[] payload) {
     if (!card.nodes().contains(node)) {

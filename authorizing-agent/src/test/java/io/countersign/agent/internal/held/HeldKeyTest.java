@@ -408,6 +408,7 @@ class HeldKeyTest {
         .doesNotHaveDuplicates();
 
     nodes.remove(node.name);
+    assertThat(open("second").firstServing(List.of(node.name, second.name))).isEqualTo(second.name);
     changePin("mistyped", "third");
     open("second").sign(call("ada", 1));
 
