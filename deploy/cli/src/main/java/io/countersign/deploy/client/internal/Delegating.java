@@ -1,7 +1,6 @@
 package io.countersign.deploy.client.internal;
 
 import io.countersign.agent.ApproverCard;
-import io.countersign.agent.CardException;
 import io.countersign.agent.internal.delegation.Authority;
 import io.countersign.agent.internal.delegation.DeskCalls;
 import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
@@ -21,7 +20,6 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -147,67 +145,39 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
       return inbox.delegate(certificate);
     } catch (ApiException e) {
       if (e.refused()) {
-        destroyCopy(revocation(terms));
+        NodeRevocation.run(ring, card, terms.id(), clock.instant()).requireComplete();
       }
       throw e;
     }
   }
 
+  /** Never tries a second node after sending: a node whose answer is lost may have installed it. */
   private String install(HeldCard held, DelegationCertificate terms) {
-    List<CardException> failures = new ArrayList<>();
-    for (String node : ring.policy().delegations().nodesOf(card.name())) {
-      try {
-        return new String(held.delegate(node, Json.write(terms)), StandardCharsets.US_ASCII);
-      } catch (CardException e) {
-        failures.add(e);
-        if (!(e.getCause() instanceof IOException)) {
-          break;
-        }
-      }
+    List<String> nodes =
+        ring.policy().delegations().nodesOf(card.name()).stream()
+            .filter(node -> !ring.revokes(node))
+            .toList();
+    if (nodes.isEmpty()) {
+      throw noNode(card.name());
     }
-    throw failures.isEmpty() ? noNode(card.name()) : failures.get(0);
+    String node = nodes.size() == 1 ? nodes.get(0) : held.firstServing(nodes);
+    return new String(held.delegate(node, Json.write(terms)), StandardCharsets.US_ASCII);
   }
 
-  /** Returns the certificates that this card's holder has issued and that have not ended. */
+  /** Returns the listed certificates that this card has signed. */
   public List<DelegationCertificate> issued() throws InterruptedException {
-    return listed().stream()
-        .filter(view -> view.principal().equals(card.name()) && !view.certificate().isEmpty())
-        .map(view -> DelegationCertificate.read(view.certificate()))
-        .toList();
+    return NodeRevocation.issuedBy(
+        card.name(),
+        listed().stream().map(DelegationView::certificate).filter(text -> !text.isEmpty()).toList(),
+        ring);
   }
 
-  /** Revokes a certificate at the coordinator, which stops its use, and then at its node. */
+  /**
+   * Revokes a certificate at the coordinator. A substitution needs a {@link NodeRevocation} first.
+   */
   public DelegationView revoke(DelegationCertificate terms) throws InterruptedException {
-    String revocation = revocation(terms);
-    DelegationView view = inbox.revokeDelegation(revocation);
-    if (terms.kind().equals(DelegationCertificate.SUBSTITUTION)) {
-      destroyCopy(revocation);
-    }
-    return view;
-  }
-
-  private String revocation(DelegationCertificate terms) {
-    return Revocation.of(terms, clock.instant()).sign(card.serial(), card::sign);
-  }
-
-  private void destroyCopy(String revocation) throws InterruptedException {
-    try {
-      boolean unused =
-          atNode(
-              card.name(),
-              desk -> {
-                desk.revoke(revocation);
-                return true;
-              });
-    } catch (ClientException e) {
-      if (!e.code().equals(DeskCalls.UNKNOWN)) {
-        throw new ClientException(
-            e.code(),
-            e.status(),
-            "the delegation cannot be used, but its node still has a copy of the key: "
-                + e.getMessage());
-      }
-    }
+    return inbox.revokeDelegation(
+        Revocation.of(terms, clock.instant()).sign(card.serial(), card::sign));
   }
 
   private List<DelegationView> listed() throws InterruptedException {

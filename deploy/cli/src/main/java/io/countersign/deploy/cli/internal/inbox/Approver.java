@@ -107,15 +107,29 @@ final class Approver implements AutoCloseable {
 
   /** Fetches the records before it looks the card up, so that a new card is known. */
   static Approver open(ApproverOptions options) throws InterruptedException {
-    Optional<ConnectionFile> file = options.connectionFile();
-    return file.isPresent() ? withOwnConnection(options, file.get()) : asRequester(options);
+    return openAfter(options, (cached, card) -> {});
   }
 
-  private static Approver withOwnConnection(ApproverOptions options, ConnectionFile file)
-      throws InterruptedException {
+  /** A step that must not wait for the coordinator. */
+  @FunctionalInterface
+  interface Offline {
+    void run(Ring cached, ApproverCard card) throws InterruptedException;
+  }
+
+  /** As {@link #open}, but first runs a step on the connection file's cached records, if any. */
+  static Approver openAfter(ApproverOptions options, Offline step) throws InterruptedException {
+    Optional<ConnectionFile> file = options.connectionFile();
+    return file.isPresent() ? withOwnConnection(options, file.get(), step) : asRequester(options);
+  }
+
+  private static Approver withOwnConnection(
+      ApproverOptions options, ConnectionFile file, Offline step) throws InterruptedException {
     ApproverCard card = options.unlock();
     try {
       CardConnection connection = options.connect(file, card);
+      if (!connection.records().isEmpty()) {
+        step.run(connection.ring(), card);
+      }
       Inbox inbox = Inbox.over(connection, card);
       Ring ring = connection.ring();
       if (ring.agent(card.name()).filter(known -> known.serial().equals(card.serial())).isEmpty()) {
@@ -148,6 +162,10 @@ final class Approver implements AutoCloseable {
 
   Answer rehearse(Question question) {
     return hand.rehearse(question);
+  }
+
+  ApproverCard card() {
+    return card;
   }
 
   Ring ring() {

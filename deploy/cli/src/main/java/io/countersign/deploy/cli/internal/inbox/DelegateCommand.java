@@ -96,13 +96,13 @@ public final class DelegateCommand implements Callable<Integer> {
       }
       DelegationCertificate terms = draft(person);
       confirmation.require(List.of(consequence(terms)), options.isNonInteractive());
+      // Said first, because a failed command may still have installed the delegation.
+      Console.say("to end it early: countersign card revoke-delegation " + terms.id());
       DelegationView view = person.delegating().issue(terms);
       if (options.json()) {
         Console.json(view);
       } else {
         Console.print("delegation " + terms.id());
-        Console.say(
-            "to end it early: countersign card revoke-delegation " + terms.id().substring(0, 12));
       }
     }
     return ExitCode.DONE.code();
