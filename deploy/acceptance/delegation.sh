@@ -77,3 +77,11 @@ says 0 '' at bo approve "$id"
 says 0 '' "$countersign" admin revoke-delegation "${joint:0:8}" --wait 120
 until_true 60 destroyed "$joint"
 say "a delegation for one request unlocked the admin key, for a record that revoked another"
+
+last=$(delegate ada --to bo --until 1d)
+says 0 '' "$countersign" node kill coordinator
+at ada card revoke-delegation "$last" >said 2>&1 && fail "the revocation claims success without a coordinator: $(cat said)"
+destroyed "$last" || fail "the node kept its copy: $(cat said)"
+says 0 '' "$countersign" node start coordinator
+until_true 120 at ada card revoke-delegation "$last"
+say "a revocation destroyed the node's copy while the coordinator was down, and was completed later"
