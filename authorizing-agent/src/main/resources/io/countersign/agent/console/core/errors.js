@@ -1,0 +1,40 @@
+// The failures that pages tell apart.
+
+/** Signed data failed a check in this page. The data is wrong, not the user: nothing may be signed. */
+export class CheckFailed extends Error {
+  /**
+   * @param {string} check a code of the manual, such as `request:digest`
+   * @param {string} detail
+   */
+  constructor(check, detail) {
+    super(detail);
+    this.check = check;
+  }
+}
+
+/** Authentic data, but the act is not allowed: the request has expired, or is the person's own. */
+export class NotAllowed extends CheckFailed {}
+
+/** The coordinator refused a call, or none answered (status 0). */
+export class CallFailed extends Error {
+  /**
+   * @param {number} status
+   * @param {string} code
+   * @param {string} detail
+   */
+  constructor(status, code, detail) {
+    super(detail);
+    this.status = status;
+    this.code = code;
+  }
+}
+
+/** @type {(holds: unknown, code: string, detail: string) => asserts holds} */
+export const check = (holds, code, detail) => {
+  if (!holds) throw new CheckFailed(code, detail);
+};
+
+/** @type {(holds: unknown, code: string, detail: string) => asserts holds} */
+export const allow = (holds, code, detail) => {
+  if (!holds) throw new NotAllowed(code, detail);
+};
