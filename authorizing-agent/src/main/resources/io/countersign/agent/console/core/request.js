@@ -1,0 +1,130 @@
+// Verifies a signed request and its document, without trusting the coordinator that sent them.
+import { fromBase64, hex, isHex, sha256 } from './bytes.js';
+import { hashOf } from './digest.js';
+import { check } from './errors.js';
+import { readVersioned } from './json.js';
+import { parseJws, verifyJws } from './jws.js';
+import { ADMIN_KEY } from './ring.js';
+
+/** @import {Bytes} from './bytes.js' */
+/** @import {Ring} from './ring.js' */
+
+/**
+ * @typedef {{name: string, purpose: string, alg: string, size: number, digest: string}} Document
+ * @typedef {Document & {key: string, mode: string, form: string, requester: string, notBefore: number,
+ *   notAfter: number, nonce: string}} Request the signed payload
+ * @typedef {{id: string, text: string, request: Request}} Signed
+ * @typedef {Document & {content: Bytes | null}} BatchEntry
+ * @typedef {{key: string, requester: string, purposes: string[], notBefore: number, notAfter: number,
+ *   count: number}} Grant
+ * @typedef {{id: string, name: string, key: string, algorithm: string, mode: string, digest: string, size: number,
+ *   requester: string, state: string, missing: string, canSucceed: boolean, attempts: number, signers: string[],
+ *   culprits: {device: string, check: string}[], reason: string, accepted: number, notAfter: number, ended: number,
+ *   people: {have: number, need: number, text: string, approved: string[],
+ *     declined: {agent: string, device: string, lasting: boolean, reason: string}[]},
+ *   devices: {have: number, need: number, of: number, text: string, down: string[]}}} RequestView unverified
+ */
+
+const DOCUMENT = { name: String, purpose: String, alg: String, size: Number, digest: String };
+const VALIDITY = { v: Number, key: String, requester: String, notBefore: Number, notAfter: Number };
+const REQUEST = { ...DOCUMENT, ...VALIDITY, mode: String, form: String, nonce: String };
+const BATCH = { v: Number, entries: [{ ...DOCUMENT, content: String }] };
+const GRANT = { ...VALIDITY, purposes: [String], count: Number };
+const USABLE = ['document', 'x509', 'crl', 'ocsp', 'csr', 'cms', 'jws', 'timestamp'];
+const LAST_SECOND = 253_402_300_799;
+
+/** Returns true if the text has a character that could hide or reorder others. @param {string} text */
+export const hasControls = (text) => /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u.test(text.replace(/[\u200c\u200d]/g, ' '));
+
+/** @param {string} code @param {Document} document @param {boolean} enclosed */
+function requireDocumentForm(code, { name, alg, size, digest }, enclosed) {
+  check(/^RSASSA-(PKCS1-v1_5|PSS)-SHA(256|384|512)$/.test(alg), code, 'the algorithm is unknown');
+  check(isHex(digest, Number(alg.slice(-3)) / 8), code, 'the digest does not suit the algorithm');
+  check(size >= (enclosed ? 0 : -1), code, 'the size is negative');
+  const plain = name && name.length <= 255 && !name.includes('/') && !hasControls(name);
+  check(plain, code, "a document's name must have 1 to 255 characters, no '/' and no control characters");
+}
+
+/** Returns true for a record that the coordinator proposes after a resharing. @param {Ring} ring @param {Request} request */
+export const isAutomatic = (ring, { key, purpose, name, requester }) =>
+  key === ADMIN_KEY && purpose === 'admin' && /^automatic-\d+-of-./.test(name) && ring.party(requester)?.role === 'coordinator';
+
+/**
+ * Verifies the requester's signature, and that the request has this id.
+ * @param {Ring} ring @param {string} id @param {string} text @returns {Promise<Signed>}
+ */
+export async function verifyRequest(ring, id, text) {
+  const jws = parseJws(text, 'request', 8192);
+  /** @type {Request} */
+  const request = readVersioned('request', jws.payload, { 1: REQUEST });
+  const { key, purpose, mode, form, notBefore, notAfter } = request;
+  requireDocumentForm('request', request, form === 'content');
+  const known = ['parallel', 'serial', 'any'].includes(mode) && ['content', 'digest'].includes(form);
+  const named = [key, purpose, request.requester].every((name) => /^[a-z0-9-]{1,32}$/.test(name));
+  check(known && named && isHex(request.nonce, 16), 'request', 'a field of the request is malformed');
+  const bounded = notAfter <= Math.min(LAST_SECOND, notBefore + 400 * 86_400);
+  check(notBefore > 0 && notAfter > notBefore && bounded, 'request', 'the validity must be 1 second to 400 days');
+
+  const requester = ring.party(request.requester);
+  const registered = requester && (requester.role === 'requester' || isAutomatic(ring, request));
+  check(registered, 'request:requester', `${request.requester} is not a registered requester`);
+  await verifyJws(jws, requester.key, 'request:signature');
+  check(hex(await sha256(jws.payload)) === id, 'request:id', 'the coordinator sent another request than was asked for');
+  return { id, text, request };
+}
+
+/** @param {Signed} signed @param {RequestView} view */
+export function requireDescribed({ id, request }, view) {
+  const fields = /** @type {const} */ (['name', 'key', 'digest', 'size', 'requester', 'notAfter']);
+  const same = view?.id === id && view.algorithm === request.alg && fields.every((one) => view[one] === request[one]);
+  check(same, 'request:shown', "the coordinator's description differs from what the requester signed");
+}
+
+/** @param {Document} document @param {Bytes} content */
+async function requireContent({ name, alg, size, digest }, content) {
+  const found = hex(new Uint8Array(await crypto.subtle.digest(hashOf(alg), content)));
+  check(content.length === size && found === digest, 'request:digest', `the content is not the document ${name} that was signed`);
+}
+
+/**
+ * Verifies a request's document, and reads it if it is a batch or grant.
+ * @param {Request} request @param {Bytes} content
+ * @returns {Promise<{batch: BatchEntry[] | null, grant: Grant | null}>}
+ */
+export async function verifyContent(request, content) {
+  await requireContent(request, content);
+  return {
+    batch: request.purpose === 'batch' ? await readBatch(content) : null,
+    grant: request.purpose === 'grant' ? readGrant(request, content) : null,
+  };
+}
+
+/** @param {Bytes} bytes */
+function readBatch(bytes) {
+  /** @type {{entries: (Document & {content: string})[]}} */
+  const { entries } = readVersioned('batch', bytes, { 1: BATCH });
+  check(entries.length >= 1 && entries.length <= 1000, 'batch', 'a batch has 1 to 1,000 entries');
+  return Promise.all(
+    entries.map(async (entry) => {
+      const content = entry.content ? fromBase64(entry.content) : null;
+      requireDocumentForm('batch', entry, content !== null);
+      const usable = content ? USABLE.includes(entry.purpose) : entry.purpose === 'document';
+      check(usable, 'batch', `${entry.name} lacks its content, or has a purpose that no batch can cover`);
+      if (content) await requireContent(entry, content);
+      return { ...entry, content };
+    }),
+  );
+}
+
+/** @param {Request} request @param {Bytes} bytes */
+function readGrant(request, bytes) {
+  /** @type {Grant} */
+  const grant = readVersioned('grant', bytes, { 1: GRANT });
+  const { purposes, notBefore, notAfter, count } = grant;
+  check(grant.key === request.key && grant.requester === request.requester, 'grant', 'the grant names another key or requester');
+  const within = request.notBefore <= notBefore && notBefore < notAfter && notAfter <= request.notAfter;
+  check(within, 'grant', "the grant's time must lie within the validity of its request");
+  const usable = purposes.length && purposes.every((one, at) => USABLE.includes(one) && purposes.indexOf(one) === at);
+  check(usable && count >= 1 && count <= 10_000, 'grant', "the grant's purposes or count are not allowed");
+  return grant;
+}
