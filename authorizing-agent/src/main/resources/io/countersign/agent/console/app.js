@@ -1,0 +1,86 @@
+// The console's entry point: enrolment or sign-in, then the pages of pages/routes.js.
+import { Store } from './core/store.js';
+import { accountPage } from './pages/account.js';
+import { enrol } from './pages/enrol.js';
+import { routes } from './pages/routes.js';
+import { wordList } from './pages/secrets.js';
+import { signIn } from './pages/sign-in.js';
+import { h } from './ui/dom.js';
+import { lockWhenIdle, showFrame, showGate } from './ui/frame.js';
+import { button, errorNotice } from './ui/parts.js';
+
+/** @import {Session} from './core/session.js' */
+
+const IDLE_MINUTES = 15;
+const INVITATION = '#/enrol/';
+
+/** @type {Session | null} */
+let current = null;
+
+/**
+ * Resolves after a pause, having read the account again. An outage is left to the next round.
+ * @param {Session} session @param {number} seconds
+ */
+async function refreshAfter(session, seconds) {
+  await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
+  if (!session.ended.aborted) await session.refresh().catch(() => {});
+}
+
+/** @param {Session} session */
+async function enter(session) {
+  const { ended } = (current = session);
+  ended.addEventListener('abort', () => {
+    current = null;
+    // The page is cleared at once, even if the server does not answer.
+    showGate({ site: session.ringName, title: 'Signed out' });
+    start(ended.reason);
+  });
+  lockWhenIdle(session, IDLE_MINUTES);
+  if (session.account.state === 'waiting') {
+    showGate({ site: session.ringName, title: "Waiting for the ring's record", below: 'This page continues by itself.' },
+      h('p', {}, "Your keys are registered. Your approvals count once the ring's administrators have added you to its record. They may ask you for these words:"),
+      await wordList(session.card),
+      button('Sign out', () => session.end('You have signed out.')));
+    while (!ended.aborted && session.account.state === 'waiting') await refreshAfter(session, 3);
+    if (ended.aborted) return;
+  }
+  const permitted = routes.filter((route) => !(route.approvers && session.viewer));
+  showFrame(session.ringName, [...permitted, { path: 'account', title: 'Account', render: accountPage }], session);
+  while (!ended.aborted) {
+    if (session.viewer || session.ring.lists(session.card)) await refreshAfter(session, 30);
+    else session.end("The ring's record has revoked or replaced your keys. If you made a new key pair, sign in again. Otherwise ask the operator.");
+  }
+}
+
+/**
+ * @param {string} [message] for the sign-in page
+ * @param {string} [link] an invitation's part of the address
+ */
+async function start(message, link = location.hash) {
+  const invited = link.startsWith(INVITATION);
+  // Takes the invitation's secret out of the address bar.
+  if (location.hash.startsWith(INVITATION)) history.replaceState(null, '', location.pathname);
+  try {
+    const store = await Store.connect();
+    const [secret, pin = ''] = link.slice(INVITATION.length).split('/');
+    if (invited) await enrol(store, secret, pin, () => start());
+    else signIn(store, (session) => void enter(session), message);
+  } catch (error) {
+    showGate({ title: invited ? 'This invitation cannot be used' : 'The console is not available' }, errorNotice(error),
+      button('Try again', () => start(message, link)), invited && button('Go to sign-in', () => start(), 'quiet'));
+  }
+}
+
+if (window.isSecureContext && 'any' in AbortSignal) {
+  addEventListener('hashchange', () => {
+    if (!location.hash.startsWith(INVITATION)) return;
+    if (current) current.end('');
+    else start();
+  });
+  // A page that the browser kept for its Back button may hold a half-finished form.
+  addEventListener('pageshow', (event) => event.persisted && location.reload());
+  start();
+} else {
+  showGate({ title: 'This browser cannot open the console' },
+    h('p', {}, 'Use a current version of Chrome, Edge, Firefox or Safari, and an address that starts with https://.'));
+}

@@ -1,0 +1,142 @@
+// Everything that a signed-in person's pages use. It lives in memory only, and `end` locks the keys.
+import { base64url, fromHex, utf8 } from './bytes.js';
+import { Calls } from './calls.js';
+import { openChannel, relay } from './channel.js';
+import { CallFailed } from './errors.js';
+import { Inbox } from './inbox.js';
+import { fetchJson } from './store.js';
+
+/** @import {OpenCard} from './keys.js' */
+/** @import {Store} from './store.js' */
+
+/**
+ * @typedef {object} Account
+ * @property {string} device
+ * @property {'waiting' | 'active' | 'viewer'} state
+ * @property {string} nextEnrolment empty unless a new key pair waits for the record
+ * @property {boolean} totp
+ * @property {string[]} passkeys
+ */
+
+/**
+ * Calls an operation that the card must sign.
+ * @param {Store} store @param {OpenCard} card @param {string} session @param {string} operation
+ * @param {Record<string, string | boolean | {kind: string, response: string}>} fields in the order of reference/api.md
+ * @returns {Promise<Account>}
+ */
+async function signedCall(store, card, session, operation, fields) {
+  const values = Object.values(fields).flatMap((value) => (typeof value === 'object' ? [value.kind, value.response] : String(value)));
+  const lines = [`countersign/console/${operation}`, card.ring, store.hello.node, card.name, session, ...values];
+  return store.call(operation, { session, ...fields, signature: base64url(await card.sign(utf8(lines.join('\n')))) });
+}
+
+export class Session {
+  #store;
+  #token;
+  #end = new AbortController();
+  /** @type {Map<string, Promise<import('./channel.js').Channel>>} */
+  #channels = new Map();
+
+  /**
+   * Proves to the store that the bundle was opened, and verifies the ring that it pins.
+   * @param {Store} store @param {OpenCard} card @param {{session: string, bundle: string}} granted the answer to `sign-in`
+   */
+  static async start(store, card, granted) {
+    store.expect(card.ring);
+    const account = await signedCall(store, card, granted.session, 'prove', {});
+    return new Session(store, card, granted, account, await store.ring(granted.session, card.ring));
+  }
+
+  /**
+   * @param {Store} store @param {OpenCard} card @param {{session: string, bundle: string}} granted
+   * @param {Account} account @param {import('./ring.js').Ring} ring
+   */
+  constructor(store, card, granted, account, ring) {
+    this.#store = store;
+    this.#token = granted.session;
+    this.bundle = granted.bundle;
+    this.hello = store.hello;
+    this.account = account;
+    this.card = card;
+    this.ring = ring;
+    this.name = card.name;
+    this.node = store.hello.node;
+    this.ringName = ring.name;
+    this.viewer = account.state === 'viewer';
+    /** Aborts when the session ends. Its reason is a sentence for the person. */
+    this.ended = this.#end.signal;
+    this.calls = new Calls({
+      ring,
+      card,
+      coordinators: store.hello.coordinators,
+      send: async (party, { call, ...rest }) => {
+        const { status, body } = await (await this.#channel(party)).call({ ...rest, authorization: call });
+        return { status, body: new Uint8Array(body) };
+      },
+    });
+    this.inbox = this.viewer ? null : new Inbox(this.calls);
+  }
+
+  /** @param {{name: string, agreement: string}} party a coordinator in the verified record */
+  #channel({ name, agreement }) {
+    const id = `${name} ${agreement}`;
+    const transport = relay(`${this.#store.origin}/api/host/${name}`);
+    const channel = this.#channels.get(id)
+      ?? openChannel({ ring: this.card.ring, recipient: name, agreementKey: fromHex(agreement), transport });
+    this.#channels.set(id, channel);
+    return channel;
+  }
+
+  /** @template T @param {Promise<T>} call */
+  async #watched(call) {
+    try {
+      return await call;
+    } catch (error) {
+      if (error instanceof CallFailed && ['console:session', 'session'].includes(error.code)) {
+        this.end('The server has ended your session. Sign in again.');
+      }
+      throw error;
+    }
+  }
+
+  /** The node's time in epoch seconds. */
+  now() {
+    return this.#store.now();
+  }
+
+  /** Calls the key store, as in `store('overview', {target})`. @param {string} operation @param {object} [body] */
+  store(operation, body) {
+    const token = ['records', 'factor-setup'].includes(operation) ? 'token' : 'session';
+    return this.#watched(this.#store.call(operation, { [token]: this.#token, ...body }));
+  }
+
+  /** Changes the account, signed with the current key. @param {string} operation @param {Parameters<typeof signedCall>[4]} fields */
+  async change(operation, fields) {
+    this.account = await this.#watched(signedCall(this.#store, this.card, this.#token, operation, fields));
+  }
+
+  /** Has the web server render something. @param {string} path such as /api/review @param {object} body */
+  post(path, body) {
+    const headers = { 'Content-Type': 'application/json', 'Countersign-Session': this.#token };
+    return this.#watched(fetchJson(this.#store.origin + path, { method: 'POST', headers, body: JSON.stringify(body) }));
+  }
+
+  /** Reads the account again, which also keeps the session alive. */
+  async refresh() {
+    const account = await this.store('account');
+    if (account.state !== this.account.state) {
+      const { records } = await this.store('records', { from: this.ring.sequence + 1 });
+      for (const text of records) await this.ring.extend(text);
+    }
+    this.account = account;
+  }
+
+  /** @param {string} reason a sentence for the sign-in page */
+  end(reason) {
+    if (this.ended.aborted) return;
+    this.card.close();
+    this.#end.abort(reason);
+    // If this call is lost, the session expires by itself.
+    this.store('sign-out').catch(() => {});
+  }
+}

@@ -1,0 +1,125 @@
+// The person's own account: keys, pass phrase and second factors.
+import { fromHex } from '../core/bytes.js';
+import { readJson } from '../core/json.js';
+import { parseJws } from '../core/jws.js';
+import { makeKeys, openKeys, rewrap, signEnrolment } from '../core/keys.js';
+import { fill, h, safeText } from '../ui/dom.js';
+import { browserHasPasskeys, codeField, createPasskey, totpSecret } from '../ui/factor.js';
+import { badge, button, card, dialog, facts, field, notice, pageHead } from '../ui/parts.js';
+import { newPassPhrase, owner, passPhraseInput, wordList } from './secrets.js';
+
+/** @import {Session} from '../core/session.js' */
+
+/** @param {Session} session */
+function changePassPhrase(session) {
+  const current = passPhraseInput('current');
+  const next = newPassPhrase(session.name);
+  return dialog({
+    title: 'Change your pass phrase',
+    body: [h('p', {}, 'Your keys stay the same, and your other sessions end. If someone may know the old pass phrase, make a new key pair too.'),
+      field('Current pass phrase', current), next.element],
+    confirm: 'Change it',
+    async action() {
+      const bundle = await rewrap(session.bundle, session.name, current.value, next.value());
+      await session.change('change-pass-phrase', { bundle });
+      session.bundle = bundle;
+    },
+  });
+}
+
+/**
+ * Asks for the pass phrase before a change, so that an unattended page is not enough to take the account.
+ * @param {Session} session @param {string} title @param {string} confirm
+ * @param {import('../ui/dom.js').Child} body @param {(passPhrase: string) => Promise<void>} action
+ */
+function confirmed(session, title, confirm, body, action) {
+  const current = passPhraseInput('current');
+  return dialog({
+    title,
+    body: h('div', { class: 'stack' }, body, owner(session.name), field('Current pass phrase', current)),
+    confirm,
+    async action() {
+      (await openKeys(session.bundle, session.name, current.value)).close();
+      await action(current.value);
+    },
+  });
+}
+
+/** @param {Session} session */
+function changeKeyPair(session) {
+  const effect = session.viewer
+    ? 'The new keys count at once, and you sign in again.'
+    : "Your current keys work until the ring's administrators have put the new ones into its record.";
+  return confirmed(session, 'Make a new key pair', 'Make new keys', h('p', {}, `${effect} Your pass phrase stays the same.`), async (passPhrase) => {
+    const { card: next, bundle } = await makeKeys(session.name, session.card.ring, passPhrase);
+    const enrolment = await signEnrolment(next, session.node, session.now());
+    next.close();
+    await session.change('change-key-pair', { enrolment, bundle });
+    if (session.viewer) session.end('You have new keys. Sign in again.');
+  });
+}
+
+/** @param {Session} session @param {boolean} passkey */
+async function addFactor(session, passkey) {
+  const setup = await session.store('factor-setup');
+  const code = codeField();
+  const replace = h('input', { type: 'checkbox' });
+  const body = [!passkey && [totpSecret(setup), code.element], h('label', {}, replace, ' Remove all my other second factors')];
+  return confirmed(session, passkey ? 'Add a passkey' : 'Set up an authenticator app', 'Add it', body, async () => {
+    const factor = passkey ? await createPasskey(setup, session.name, session.ringName) : code.factor();
+    await session.change('add-factor', { factor, replace: replace.checked });
+  });
+}
+
+/** @param {string} enrolment */
+async function nextKeys(enrolment) {
+  const { name, userKey, agreementKey } = readJson('enrolment', parseJws(enrolment, 'enrolment', 32768).payload);
+  return card('Your new keys',
+    notice('warn', "Waiting for the ring's record", 'Read these words to an administrator, who then runs ', h('code', {}, 'countersign admin replace-card'), '.'),
+    await wordList({ name, userKey: fromHex(userKey), agreementKey: fromHex(agreementKey) }));
+}
+
+/** @param {import('../ui/router.js').Visit<Session>} visit */
+export async function accountPage({ session }) {
+  const page = h('div', { class: 'stack' });
+  /** @param {string} label @param {() => Promise<boolean>} change @param {string} done */
+  const action = (label, change, done) => button(label, async () => {
+    if (!(await change()) || session.ended.aborted) return;
+    await draw(done);
+    page.querySelector('h1')?.focus();
+  });
+
+  /** @param {string} [done] */
+  async function draw(done) {
+    const { device, totp, passkeys, nextEnrolment } = session.account;
+    const canAddPasskey = session.hello.passkeys && !session.hello.local && browserHasPasskeys();
+    fill(page, pageHead('Account', 'Your keys are open only in this page. Closing it signs you out.'),
+      done && h('div', { role: 'status' }, notice('ok', done)),
+      h('div', { class: 'split' },
+        h('div', { class: 'stack' },
+          nextEnrolment && await nextKeys(nextEnrolment),
+          card('Your keys',
+            facts([
+              ['Name', safeText(session.name)],
+              ['Role', session.viewer ? 'Viewer: reads, and cannot approve' : ['Approver for ', safeText(device)]],
+              ['Stored at', [safeText(session.node), ', encrypted with your pass phrase']],
+              ['Serial', h('code', {}, session.card.serial)],
+              ['Ring', h('code', {}, session.card.ring)],
+              ['Words', await wordList(session.card)],
+            ]),
+            h('div', { class: 'row' },
+              !nextEnrolment && action('Change pass phrase', () => changePassPhrase(session), 'Your pass phrase is changed.'),
+              action('Make a new key pair', () => changeKeyPair(session), 'Your new keys are stored.')))),
+        card('Second factors',
+          h('p', { class: 'muted' }, 'Keep two, so that a lost phone does not lock you out.'),
+          h('div', { class: 'row' },
+            badge(totp ? 'Authenticator app' : 'No authenticator app', totp ? 'ok' : 'neutral'),
+            badge(`${passkeys.length || 'No'} passkey${passkeys.length === 1 ? '' : 's'}`, passkeys.length ? 'ok' : 'neutral')),
+          action(totp ? 'Replace the authenticator app' : 'Set up an authenticator app', () => addFactor(session, false), 'Your authenticator app is set up.'),
+          canAddPasskey && action('Add a passkey', () => addFactor(session, true), 'Your passkey is added.'))));
+  }
+
+  await session.refresh();
+  await draw();
+  return page;
+}
