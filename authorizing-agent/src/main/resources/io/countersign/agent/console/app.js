@@ -1,4 +1,5 @@
 // The console's entry point: enrolment or sign-in, then the pages of pages/routes.js.
+import { pause } from './core/calls.js';
 import { Store } from './core/store.js';
 import { accountPage } from './pages/account.js';
 import { enrol } from './pages/enrol.js';
@@ -22,7 +23,7 @@ let current = null;
  * @param {Session} session @param {number} seconds
  */
 async function refreshAfter(session, seconds) {
-  await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
+  await pause(seconds * 1000, session.ended);
   if (!session.ended.aborted) await session.refresh().catch(() => {});
 }
 

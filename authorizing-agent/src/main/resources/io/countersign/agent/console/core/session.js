@@ -1,7 +1,6 @@
 // Everything that a signed-in person's pages use. It lives in memory only, and `end` locks the keys.
-import { base64url, fromHex, utf8 } from './bytes.js';
+import { base64url, utf8 } from './bytes.js';
 import { Calls } from './calls.js';
-import { openChannel, relay } from './channel.js';
 import { CallFailed } from './errors.js';
 import { Inbox } from './inbox.js';
 import { fetchJson } from './store.js';
@@ -34,8 +33,6 @@ export class Session {
   #store;
   #token;
   #end = new AbortController();
-  /** @type {Map<string, Promise<import('./channel.js').Channel>>} */
-  #channels = new Map();
 
   /**
    * Proves to the store that the bundle was opened, and verifies the ring that it pins.
@@ -55,7 +52,7 @@ export class Session {
     this.#store = store;
     this.#token = granted.session;
     this.bundle = granted.bundle;
-    this.hello = store.hello;
+    this.passkeys = store.passkeys;
     this.account = account;
     this.card = card;
     this.ring = ring;
@@ -65,26 +62,8 @@ export class Session {
     this.viewer = account.state === 'viewer';
     /** Aborts when the session ends. Its reason is a sentence for the person. */
     this.ended = this.#end.signal;
-    this.calls = new Calls({
-      ring,
-      card,
-      coordinators: store.hello.coordinators,
-      send: async (party, { call, ...rest }) => {
-        const { status, body } = await (await this.#channel(party)).call({ ...rest, authorization: call });
-        return { status, body: new Uint8Array(body) };
-      },
-    });
+    this.calls = new Calls({ ring, card, coordinators: store.hello.coordinators });
     this.inbox = this.viewer ? null : new Inbox(this.calls);
-  }
-
-  /** @param {{name: string, agreement: string}} party a coordinator in the verified record */
-  #channel({ name, agreement }) {
-    const id = `${name} ${agreement}`;
-    const transport = relay(`${this.#store.origin}/api/host/${name}`);
-    const channel = this.#channels.get(id)
-      ?? openChannel({ ring: this.card.ring, recipient: name, agreementKey: fromHex(agreement), transport });
-    this.#channels.set(id, channel);
-    return channel;
   }
 
   /** @template T @param {Promise<T>} call */
@@ -118,16 +97,14 @@ export class Session {
   /** Has the web server render something. @param {string} path such as /api/review @param {object} body */
   post(path, body) {
     const headers = { 'Content-Type': 'application/json', 'Countersign-Session': this.#token };
-    return this.#watched(fetchJson(this.#store.origin + path, { method: 'POST', headers, body: JSON.stringify(body) }));
+    return this.#watched(fetchJson(path, { method: 'POST', headers, body: JSON.stringify(body) }));
   }
 
-  /** Reads the account again, which also keeps the session alive. */
+  /** Reads the account and newer records, which also keeps the session alive. */
   async refresh() {
     const account = await this.store('account');
-    if (account.state !== this.account.state) {
-      const { records } = await this.store('records', { from: this.ring.sequence + 1 });
-      for (const text of records) await this.ring.extend(text);
-    }
+    const { records } = await this.store('records', { from: this.ring.sequence + 1 });
+    for (const text of records) await this.ring.extend(text);
     this.account = account;
   }
 

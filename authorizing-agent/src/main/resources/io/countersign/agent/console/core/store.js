@@ -34,19 +34,22 @@ export async function fetchJson(url, options) {
 }
 
 export class Store {
-  /** @param {string} [origin] of the web server, outside a browser */
-  static async connect(origin = '') {
+  static async connect() {
     /** @type {Hello} */
-    const hello = await fetchJson(`${origin}/api/hello`);
+    const hello = await fetchJson('/api/hello');
     const to = { ring: hello.ring, recipient: hello.node, agreementKey: fromHex(hello.agreementKey) };
-    return new Store(origin, hello, await openChannel({ ...to, transport: relay(`${origin}/api/store`) }));
+    return new Store(hello, await openChannel({ ...to, transport: relay('/api/store') }));
   }
 
-  /** @param {string} origin @param {Hello} hello @param {import('./channel.js').Channel} channel */
-  constructor(origin, hello, channel) {
-    this.origin = origin;
+  /** @param {Hello} hello @param {import('./channel.js').Channel} channel */
+  constructor(hello, channel) {
     this.hello = hello;
     this.channel = channel;
+  }
+
+  /** Passkeys belong to the node's address, so a console on the person's own machine cannot use them. */
+  get passkeys() {
+    return this.hello.passkeys && !this.hello.local;
   }
 
   /** The node's time in epoch seconds. */

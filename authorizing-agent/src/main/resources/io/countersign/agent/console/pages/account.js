@@ -71,12 +71,22 @@ async function addFactor(session, passkey) {
   });
 }
 
-/** @param {string} enrolment */
-async function nextKeys(enrolment) {
+/** @param {Session} session */
+const dropKeyPair = (session) => dialog({
+  title: 'Discard your new keys?',
+  body: h('p', {}, 'Do this only if no administrator has proposed them yet. A record that lists discarded keys locks you out.'),
+  confirm: 'Discard them',
+  danger: true,
+  action: () => session.change('drop-key-pair', {}),
+});
+
+/** @param {string} enrolment @param {Node} discard */
+async function nextKeys(enrolment, discard) {
   const { name, userKey, agreementKey } = readJson('enrolment', parseJws(enrolment, 'enrolment', 32768).payload);
   return card('Your new keys',
     notice('warn', "Waiting for the ring's record", 'Read these words to an administrator, who then runs ', h('code', {}, 'countersign admin replace-card'), '.'),
-    await wordList({ name, userKey: fromHex(userKey), agreementKey: fromHex(agreementKey) }));
+    await wordList({ name, userKey: fromHex(userKey), agreementKey: fromHex(agreementKey) }),
+    h('div', {}, discard));
 }
 
 /** @param {import('../ui/router.js').Visit<Session>} visit */
@@ -92,12 +102,12 @@ export async function accountPage({ session }) {
   /** @param {string} [done] */
   async function draw(done) {
     const { device, totp, passkeys, nextEnrolment } = session.account;
-    const canAddPasskey = session.hello.passkeys && !session.hello.local && browserHasPasskeys();
+    const canAddPasskey = session.passkeys && browserHasPasskeys();
     fill(page, pageHead('Account', 'Your keys are open only in this page. Closing it signs you out.'),
       done && h('div', { role: 'status' }, notice('ok', done)),
       h('div', { class: 'split' },
         h('div', { class: 'stack' },
-          nextEnrolment && await nextKeys(nextEnrolment),
+          nextEnrolment && await nextKeys(nextEnrolment, action('Discard the new keys', () => dropKeyPair(session), 'Your new keys are discarded.')),
           card('Your keys',
             facts([
               ['Name', safeText(session.name)],
@@ -107,8 +117,8 @@ export async function accountPage({ session }) {
               ['Ring', h('code', {}, session.card.ring)],
               ['Words', await wordList(session.card)],
             ]),
-            h('div', { class: 'row' },
-              !nextEnrolment && action('Change pass phrase', () => changePassPhrase(session), 'Your pass phrase is changed.'),
+            !nextEnrolment && h('div', { class: 'row' },
+              action('Change pass phrase', () => changePassPhrase(session), 'Your pass phrase is changed.'),
               action('Make a new key pair', () => changeKeyPair(session), 'Your new keys are stored.')))),
         card('Second factors',
           h('p', { class: 'muted' }, 'Keep two, so that a lost phone does not lock you out.'),

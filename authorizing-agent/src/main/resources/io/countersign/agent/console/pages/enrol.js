@@ -44,7 +44,7 @@ export async function enrol(store, invitation, pin, signIn) {
       await store.call('enrol', { invitation, enrolment, wrapped, factor });
       consent(consentPhrase, words);
     };
-    const passkeys = store.hello.passkeys && !store.hello.local && browserHasPasskeys();
+    const passkeys = store.passkeys && browserHasPasskeys();
     const withApp = async () => {
       const code = codeField('The app shows it once you have added the secret.');
       step(1, 'Set up an authenticator app', totpSecret(await setUp()), form('Finish', () => finish(code.factor()), code.element),

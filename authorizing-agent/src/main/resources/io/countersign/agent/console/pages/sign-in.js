@@ -62,5 +62,5 @@ export function signIn(store, enter, message) {
   showGate({ site, title: 'Sign in', below: "No account yet? Ask the ring's operator for an invitation link." },
     message && h('div', { role: 'status' }, notice('info', message)),
     form('Continue', () => present('', code.factor()), field('Name', nameInput), code.element),
-    store.hello.passkeys && !store.hello.local && browserHasPasskeys() && button('Use a passkey instead of a code', withPasskey));
+    store.passkeys && browserHasPasskeys() && button('Use a passkey instead of a code', withPasskey));
 }
