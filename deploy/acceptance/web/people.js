@@ -101,7 +101,7 @@ export async function presentFactor(person, url) {
   await reach(page, page.getByLabel('Name'));
   await page.getByLabel('Name').fill(person.name);
   if (!person.passkey) await typeCode(person);
-  await press(page, person.passkey ? 'Use a passkey instead of a code' : 'Continue');
+  await press(page, person.passkey ? 'Use a passkey instead' : 'Continue');
 }
 
 /** Signs in, up to the navigation or the page that waits for the record. */

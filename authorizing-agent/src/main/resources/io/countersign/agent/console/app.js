@@ -4,7 +4,7 @@ import { Store } from './core/store.js';
 import { accountPage } from './pages/account.js';
 import { enrol } from './pages/enrol.js';
 import { routes } from './pages/routes.js';
-import { wordList } from './pages/secrets.js';
+import { wordList } from './pages/key-parts.js';
 import { signIn } from './pages/sign-in.js';
 import { h } from './ui/dom.js';
 import { lockWhenIdle, showFrame, showGate } from './ui/frame.js';

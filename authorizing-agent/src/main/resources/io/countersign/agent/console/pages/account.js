@@ -6,7 +6,7 @@ import { makeKeys, openKeys, rewrap, signEnrolment } from '../core/keys.js';
 import { fill, h, safeText } from '../ui/dom.js';
 import { browserHasPasskeys, codeField, createPasskey, totpSecret } from '../ui/factor.js';
 import { badge, button, card, dialog, facts, field, notice, pageHead } from '../ui/parts.js';
-import { newPassPhrase, owner, passPhraseInput, wordList } from './secrets.js';
+import { devices, newPassPhrase, owner, passPhraseInput, wordList } from './key-parts.js';
 
 /** @import {Session} from '../core/session.js' */
 
@@ -111,12 +111,12 @@ export async function accountPage({ session }) {
           card('Your keys',
             facts([
               ['Name', safeText(session.name)],
-              ['Role', session.viewer ? 'Viewer: reads, and cannot approve' : ['Approver for ', safeText(device)]],
+              ['Role', session.viewer ? 'Viewer: reads, and cannot approve' : ['Approver for ', devices(device)]],
               ['Stored at', [safeText(session.node), ', encrypted with your pass phrase']],
               ['Serial', h('code', {}, session.card.serial)],
               ['Ring', h('code', {}, session.card.ring)],
-              ['Words', await wordList(session.card)],
             ]),
+            await wordList(session.card),
             !nextEnrolment && h('div', { class: 'row' },
               action('Change pass phrase', () => changePassPhrase(session), 'Your pass phrase is changed.'),
               action('Make a new key pair', () => changeKeyPair(session), 'Your new keys are stored.')))),

@@ -5,7 +5,7 @@ import { dateTime, h, safeText } from '../ui/dom.js';
 import { browserHasPasskeys, codeField, createPasskey, totpSecret } from '../ui/factor.js';
 import { showGate } from '../ui/frame.js';
 import { button, copyable, form, notice } from '../ui/parts.js';
-import { newPassPhrase, wordList } from './secrets.js';
+import { devices, newPassPhrase, wordList } from './key-parts.js';
 
 /** @import {Child} from '../ui/dom.js' */
 
@@ -76,7 +76,7 @@ export async function enrol(store, invitation, pin, signIn) {
   const passPhrase = newPassPhrase(name);
   step(0, 'Choose a pass phrase',
     h('p', {}, 'You are invited as ', h('strong', {}, safeText(name)),
-      viewer ? ', to view this ring.' : [', an approver for ', h('strong', {}, safeText(device)), '.'],
+      viewer ? ', to view this ring.' : [', an approver for ', h('strong', {}, devices(device)), '.'],
       ' This page makes your keys and encrypts them with your pass phrase. It never leaves this browser, so nobody can reset it for you.'),
     form('Make my keys', async () => secondFactor(await makeKeys(name, pin, passPhrase.value())), passPhrase.element));
 }

@@ -6,7 +6,7 @@ import { h, safeText } from '../ui/dom.js';
 import { browserHasPasskeys, codeField, usePasskey } from '../ui/factor.js';
 import { showGate } from '../ui/frame.js';
 import { button, field, form, notice } from '../ui/parts.js';
-import { owner, passPhraseInput } from './secrets.js';
+import { owner, passPhraseInput } from './key-parts.js';
 
 /**
  * @param {import('../core/store.js').Store} store
@@ -62,5 +62,5 @@ export function signIn(store, enter, message) {
   showGate({ site, title: 'Sign in', below: "No account yet? Ask the ring's operator for an invitation link." },
     message && h('div', { role: 'status' }, notice('info', message)),
     form('Continue', () => present('', code.factor()), field('Name', nameInput), code.element),
-    store.passkeys && browserHasPasskeys() && button('Use a passkey instead of a code', withPasskey));
+    store.passkeys && browserHasPasskeys() && button('Use a passkey instead', withPasskey));
 }

@@ -186,7 +186,10 @@ export function dialog({ title, body, confirm, danger, action }) {
   }, h('h2', { id }, title), body);
   const submit = /** @type {HTMLElement} */ (content.querySelector('.actions:last-child > button'));
   if (danger) submit.className = 'primary danger';
-  if (confirm) submit.before(button('Cancel', () => element.close()));
+  // An action that has started cannot be called back, so the dialog stays to show its outcome.
+  const running = () => submit.classList.contains('busy');
+  if (confirm) submit.before(button('Cancel', () => running() || element.close()));
+  element.oncancel = (event) => running() && event.preventDefault();
   document.body.append(fill(element, content));
   element.showModal();
   return new Promise((resolve) => {

@@ -57,7 +57,11 @@ export function startRouter(routes, session, outlet, mark, ended) {
     outlet.querySelector('h1')?.focus({ preventScroll: true });
   }
 
-  addEventListener('hashchange', show, { signal: ended });
+  addEventListener('hashchange', () => {
+    // A question about one page must not be answered in front of another.
+    for (const open of document.querySelectorAll('dialog')) open.close();
+    show();
+  }, { signal: ended });
   ended.addEventListener('abort', () => visit.abort());
   show();
 }

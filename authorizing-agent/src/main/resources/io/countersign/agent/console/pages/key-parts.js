@@ -1,7 +1,10 @@
-// Fields for pass phrases, and a card's words.
+// The parts that enrolment, sign-in and the account page share.
 import { MIN_PASS_PHRASE, cardWords, suggestPassPhrase, weakness } from '../core/words.js';
-import { fill, h } from '../ui/dom.js';
+import { fill, h, safeText } from '../ui/dom.js';
 import { button, copyable, field } from '../ui/parts.js';
+
+/** @param {string} device as an invitation names it */
+export const devices = (device) => (device === 'all' ? 'all devices' : safeText(device));
 
 /** The input has no name, so that no form can ever submit it. @param {'current' | 'new'} kind */
 export const passPhraseInput = (kind) => h('input', { type: 'password', autocomplete: `${kind}-password`, required: true });
