@@ -164,6 +164,9 @@ final class PlanAccessCheck {
       Enrolment card = Enrolment.verified(person.enrolment());
       require(card.name().equals(name), named + ": the enrolment is that of " + card.name());
       require(card.heldAt().isEmpty(), named + ": a held key can be added only after the ceremony");
+      require(
+          card.servedBy().isEmpty(),
+          named + ": a key in a browser can be added only after the ceremony");
       // The admin key will certify these bytes, so they must be canonical and hide nothing.
       require(
           Octets.of(card.publicKey().getEncoded()).hex().equals(card.userKey()),

@@ -30,13 +30,15 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
       Edits<Delegations.Held> held,
       Edits<Delegations.Role> roles,
       Edits<Delegations.Service> services,
-      Edits<String> revoked) {
+      Edits<String> revoked,
+      Edits<Delegations.Served> served) {
     static DelegationsDelta between(Delegations was, Delegations is) {
       return new DelegationsDelta(
           Edits.between(was.held(), is.held()),
           Edits.between(was.roles(), is.roles()),
           Edits.between(was.services(), is.services()),
-          Edits.between(was.revoked(), is.revoked()));
+          Edits.between(was.revoked(), is.revoked()),
+          Edits.between(was.served(), is.served()));
     }
 
     Delegations applyTo(Delegations was) {
@@ -44,7 +46,8 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
           held.applyTo(was.held()),
           roles.applyTo(was.roles()),
           services.applyTo(was.services()),
-          revoked.applyTo(was.revoked()));
+          revoked.applyTo(was.revoked()),
+          served.applyTo(was.served()));
     }
   }
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules for a record's {@link Delegations}: it says truly where each key is held, a role stays
- * a role and has people as holders, and a revocation is permanent.
+ * The rules for a record's {@link Delegations}: it says truly where each key is held or served, a
+ * role stays a role and has people as holders, and a revocation is permanent.
  */
 final class DelegationRules {
   private static final int MAX_NODES = 8;
@@ -20,6 +20,7 @@ final class DelegationRules {
   static void check(RingView ring) {
     Delegations all = ring.policy.delegations();
     requireDistinct("held key", all.held().stream().map(Delegations.Held::name).toList());
+    requireDistinct("served key", all.served().stream().map(Delegations.Served::name).toList());
     requireDistinct("role", all.roles().stream().map(Delegations.Role::name).toList());
     requireDistinct("service", all.services().stream().map(Delegations.Service::node).toList());
     requireDistinct("revoked delegation", all.revoked());
@@ -34,11 +35,13 @@ final class DelegationRules {
           "the held-key service of " + node + " needs an address HOST:PORT");
     }
     all.held().forEach(held -> checkHeld(ring, held));
-    all.held().forEach(held -> requireTrustedNodes(ring, held));
+    all.served().forEach(served -> checkServed(ring, served));
+    ring.policy.people().forEach(person -> requireTrustedNodes(ring, person.name()));
     ring.enrolments.forEach(
         (name, card) ->
             require(
-                all.nodesOf(name).stream().findFirst().orElse("").equals(card.enrolment().heldAt()),
+                all.nodesOf(name).stream().findFirst().orElse("").equals(card.enrolment().heldAt())
+                    && all.servedBy(name).orElse("").equals(card.enrolment().servedBy()),
                 "the record and the enrolment of " + name + " disagree on where the key is held"));
     all.roles().forEach(role -> checkRole(ring, role));
   }
@@ -89,13 +92,22 @@ final class DelegationRules {
     }
   }
 
-  /** A node can have kept any key that it held, so no such key outlasts it. */
-  private static void requireTrustedNodes(RingView ring, Delegations.Held held) {
-    for (String node : held.nodes()) {
+  private static void checkServed(RingView ring, Delegations.Served served) {
+    require(
+        ring.policy.person(served.name()).isPresent(),
+        "'" + Name.printable(served.name()) + "' is not a person, and so cannot use a web console");
+    require(
+        ring.hasRole(served.node(), Role.AGENTS),
+        "'" + Name.printable(served.node()) + "' is not an agents' node");
+  }
+
+  /** A node can have kept any key that it held or served, so no such key outlasts it. */
+  private static void requireTrustedNodes(RingView ring, String name) {
+    for (String node : ring.policy.delegations().trustedBy(name)) {
       require(
-          !ring.revokes(node) || isRevoked(ring, held.name()),
+          !ring.revokes(node) || isRevoked(ring, name),
           "a revoked node (%s) cannot hold the key of %s: revoke %s first, or give them a card that it does not hold"
-              .formatted(node, held.name(), held.name()));
+              .formatted(node, name, name));
     }
   }
 

@@ -7,23 +7,29 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The part of an {@link AccessPolicy} that says which approvers' keys are held at agents' nodes,
- * and who may act for a role.
+ * The part of an {@link AccessPolicy} that says which approvers' keys are held at agents' nodes or
+ * served by them, and who may act for a role.
  *
  * @param services the held-key services of the nodes
  * @param revoked ids of revoked delegation certificates, 64 hex digits each
+ * @param served the people who use their keys in a node's web console
  */
 public record Delegations(
-    List<Held> held, List<Role> roles, List<Service> services, List<String> revoked) {
+    List<Held> held,
+    List<Role> roles,
+    List<Service> services,
+    List<String> revoked,
+    List<Served> served) {
 
   public static final Delegations NONE =
-      new Delegations(List.of(), List.of(), List.of(), List.of());
+      new Delegations(List.of(), List.of(), List.of(), List.of(), List.of());
 
   public Delegations {
     held = List.copyOf(held);
     roles = List.copyOf(roles);
     services = List.copyOf(services);
     revoked = List.copyOf(revoked);
+    served = List.copyOf(served);
   }
 
   /**
@@ -56,6 +62,22 @@ public record Delegations(
    */
   public record Service(String node, String address) {}
 
+  /**
+   * A person whose key is opened in a browser, by code that an agents' node serves. The node stores
+   * the key only wrapped, but could steal it by serving other code.
+   */
+  public record Served(String name, String node) {}
+
+  /** Returns the node whose web console serves a person's key. */
+  public Optional<String> servedBy(String name) {
+    return served.stream().filter(entry -> entry.name().equals(name)).map(Served::node).findFirst();
+  }
+
+  /** Returns the nodes that could misuse an approver's key, because they hold or serve it. */
+  public List<String> trustedBy(String name) {
+    return servedBy(name).map(List::of).orElseGet(() -> nodesOf(name));
+  }
+
   /** Returns the nodes that hold an approver's key; none for a card of their own. */
   public List<String> nodesOf(String name) {
     return held.stream()
@@ -81,32 +103,37 @@ public record Delegations(
 
   /** Returns a copy that has an approver's new card where its enrolment says it is. */
   public Delegations enrolled(Enrolment card) {
+    List<Served> browsers =
+        card.servedBy().isEmpty()
+            ? served.stream().filter(one -> !one.name().equals(card.name())).toList()
+            : put(served, new Served(card.name(), card.servedBy()), Served::name);
     if (card.heldAt().isEmpty()) {
       List<Held> others = held.stream().filter(one -> !one.name().equals(card.name())).toList();
-      return new Delegations(others, roles, services, revoked);
+      return new Delegations(others, roles, services, revoked, browsers);
     }
-    return with(new Held(card.name(), List.of(card.heldAt())))
+    return new Delegations(held, roles, services, revoked, browsers)
+        .with(new Held(card.name(), List.of(card.heldAt())))
         .with(new Service(card.heldAt(), card.service()));
   }
 
   /** Returns a copy in which the entry replaces the one of the same name, or is appended. */
   public Delegations with(Held entry) {
-    return new Delegations(put(held, entry, Held::name), roles, services, revoked);
+    return new Delegations(put(held, entry, Held::name), roles, services, revoked, served);
   }
 
   /** See {@link #with(Held)}. */
   public Delegations with(Role entry) {
-    return new Delegations(held, put(roles, entry, Role::name), services, revoked);
+    return new Delegations(held, put(roles, entry, Role::name), services, revoked, served);
   }
 
   /** See {@link #with(Held)}. */
   public Delegations with(Service entry) {
-    return new Delegations(held, roles, put(services, entry, Service::node), revoked);
+    return new Delegations(held, roles, put(services, entry, Service::node), revoked, served);
   }
 
   /** Returns a copy that revokes a delegation certificate. */
   public Delegations revoke(String certificate) {
     List<String> all = Stream.concat(revoked.stream(), Stream.of(certificate)).distinct().toList();
-    return new Delegations(held, roles, services, all);
+    return new Delegations(held, roles, services, all, served);
   }
 }

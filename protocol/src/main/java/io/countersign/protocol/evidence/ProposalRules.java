@@ -4,6 +4,7 @@ import static io.countersign.protocol.evidence.RingSuccession.require;
 
 import io.countersign.protocol.evidence.internal.LookAlikes;
 import io.countersign.protocol.evidence.internal.ManufacturerChain;
+import io.countersign.protocol.evidence.internal.Roster;
 import io.countersign.protocol.evidence.internal.SmallestSets;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
@@ -170,7 +171,15 @@ final class ProposalRules {
     KeyRecord was = before.keys.getOrDefault(key.name(), before.swa()).record();
     require(
         sole.isEmpty() || SmallestSets.soleHolder(before.configuration(), was).isPresent(),
-        "%s alone could sign with key %s: spread the cards over more people or nodes"
-            .formatted(sole.orElse(""), key.name()));
+        "%s alone could sign with key %s%s"
+            .formatted(sole.orElse(""), key.name(), remedy(next, sole.orElse(""))));
+  }
+
+  private static String remedy(Configuration next, String holder) {
+    List<String> served = Roster.of(next).servedAt(holder);
+    return served.isEmpty()
+        ? ": spread the cards over more people or nodes"
+        : ", because its web console could steal the keys of %s: name fewer devices, or invite the person at another node with 'countersign agent invite --node'"
+            .formatted(String.join(", ", served));
   }
 }

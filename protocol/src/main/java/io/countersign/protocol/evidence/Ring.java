@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence;
 import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentityVerifier;
 import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.evidence.internal.Roster;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -399,6 +400,11 @@ public final class Ring {
   /** Returns the current access policy; {@link AccessPolicy#NONE} if the records have none. */
   public AccessPolicy policy() {
     return view.policy;
+  }
+
+  /** Returns the unrevoked people whose keys a node's web console serves. */
+  public List<String> servedAt(String node) {
+    return Roster.of(configuration()).servedAt(node);
   }
 
   /** Returns the current record's content together with the policy. */

@@ -65,7 +65,8 @@ final class Widening {
   }
 
   /**
-   * A new copy of a held key, and a role's new holder or holder's card, are new ways to approve.
+   * A new copy of a held key, a node that serves a key, and a role's new holder or holder's card,
+   * are new ways to approve.
    */
   private void delegations() {
     Delegations was = before.policy().delegations();
@@ -79,6 +80,9 @@ final class Widening {
               for (String node : is.nodesOf(name)) {
                 noteIf(!was.nodesOf(name).contains(node), node + " holds the key of " + name);
               }
+              is.servedBy(name)
+                  .filter(node -> !was.trustedBy(name).contains(node))
+                  .ifPresent(node -> reasons.add(node + " serves the key of " + name));
               Map<String, String> known = holders(before, name);
               holders(after, name)
                   .forEach(

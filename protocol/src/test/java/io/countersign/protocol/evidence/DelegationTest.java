@@ -215,7 +215,9 @@ class DelegationTest extends PeopleRingFixture {
     rejected("delegation of ada is revoked", plain("ada", "cy"));
     refused(
         "restores",
-        delegations(all -> new Delegations(all.held(), all.roles(), all.services(), List.of())));
+        delegations(
+            all ->
+                new Delegations(all.held(), all.roles(), all.services(), List.of(), all.served())));
     take(change().revoke("bo"));
     everyWayOfBo().forEach(way -> rejected("revoked", way));
   }
@@ -331,6 +333,37 @@ class DelegationTest extends PeopleRingFixture {
   }
 
   @Test
+  void noConsoleServesTheQuorum() {
+    refused(
+        "agents-1 alone could sign with key", acts.addServed(change(), "di", "agents-1", DEVICES));
+    take(acts.addServed(change(), "di", "agents-3", DEVICES));
+    refused("could steal the keys of di, ed", acts.addServed(change(), "ed", "agents-3", DEVICES));
+    take(acts.addServed(change(), "ed", "agents-3", List.of(DEVICE)));
+    assertThat(ring.servedAt("agents-3")).containsExactly("di", "ed");
+  }
+
+  @Test
+  void aServedKeyIsListedUntilItsCardIsReplaced() {
+    refused("not an agents' node", acts.addServed(change(), "di", DEVICE, DEVICES));
+    take(acts.addServed(change(), "di", "agents-3", DEVICES));
+    refused(
+        "disagree",
+        delegations(
+            all ->
+                new Delegations(
+                    all.held(), all.roles(), all.services(), all.revoked(), List.of())));
+    refused("(agents-3) cannot hold the key of di", change().revoke("agents-3"));
+    take(acts.addHeld(change(), "di", "agents-3", DEVICES));
+    assertThat(ring.policy().delegations().served()).isEmpty();
+    take(acts.addServed(change(), "ed", "agents-3", List.of("device-2")));
+    take(change().revoke("ed"));
+    assertThat(ring.servedAt("agents-3")).isEmpty();
+    set(false, false, true);
+    assertThat(consents(acts.addServed(change(), "fay", "agents-3", List.of(DEVICE))))
+        .contains("agents-3 serves the key of fay");
+  }
+
+  @Test
   void noHeldKeyOutlastsItsNode() {
     take(copy("desk", "agents-1", "agents-3"));
 
@@ -348,7 +381,9 @@ class DelegationTest extends PeopleRingFixture {
     refused("needs a held key", policy(holders("ada", "bo")));
     refused(
         "stop being one",
-        delegations(all -> new Delegations(all.held(), List.of(), all.services(), List.of())));
+        delegations(
+            all ->
+                new Delegations(all.held(), List.of(), all.services(), List.of(), all.served())));
     refused(
         "disagree", delegations(all -> all.with(new Delegations.Held("ada", List.of("agents-1")))));
     refused("not an agents' node", copy("desk", "agents-1", DEVICE));

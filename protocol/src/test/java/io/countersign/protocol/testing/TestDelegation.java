@@ -19,6 +19,7 @@ import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.delegation.Via;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Held keys, roles and delegations of {@link TestPeople} in one ring. */
@@ -26,12 +27,21 @@ public record TestDelegation(TestPeople people, Ring ring) {
 
   /** Adds a person, or replaces their card, with a key that is held at a node. */
   public RingChange addHeld(RingChange change, String name, String node, List<String> devices) {
+    return add(change, name, devices, card -> card.held(node, "127.0.0.1:7443"));
+  }
+
+  /** Adds a person, or replaces their card, with a key that a node serves to a browser. */
+  public RingChange addServed(RingChange change, String name, String node, List<String> devices) {
+    return add(change, name, devices, card -> card.served(node));
+  }
+
+  private RingChange add(
+      RingChange change, String name, List<String> devices, UnaryOperator<Enrolment> place) {
     people.add(change, name, devices);
     return change.policy(
         policy -> {
           Enrolment card =
-              Enrolment.verified(policy.person(name).orElseThrow().enrolment())
-                  .held(node, "127.0.0.1:7443");
+              place.apply(Enrolment.verified(policy.person(name).orElseThrow().enrolment()));
           return policy
               .with(new AccessPolicy.Person(name, "", "", card.sign(people.signer(name))))
               .delegations(all -> all.enrolled(card));

@@ -105,7 +105,7 @@ public final class CustodyEffects {
   /**
    * Returns the configuration in which a device is revoked, with its message server, its machines,
    * and each of their agents' nodes that then serves only revoked devices. People stay, and so does
-   * a node that holds the key of one of them.
+   * a node that holds or serves the key of one of them.
    */
   public static Configuration departed(Configuration before, String device) {
     RingRecord last = before.record();
@@ -141,7 +141,7 @@ public final class CustodyEffects {
   private static boolean holdsKeys(Configuration content, String node) {
     return content.record().agents().stream()
         .filter(agent -> !agent.revoked())
-        .anyMatch(agent -> content.policy().delegations().nodesOf(agent.name()).contains(node));
+        .anyMatch(agent -> content.policy().delegations().trustedBy(agent.name()).contains(node));
   }
 
   /** Returns a class that approves for the key at a device which the order leaves out. */

@@ -147,6 +147,18 @@ public final class Roster {
     return actsFor.size();
   }
 
+  /** Returns the unrevoked people whose keys a node's web console serves. */
+  public List<String> servedAt(String node) {
+    return content.policy().delegations().served().stream()
+        .filter(served -> served.node().equals(node))
+        .map(Delegations.Served::name)
+        .filter(
+            name ->
+                content.record().agents().stream()
+                    .anyMatch(one -> one.name().equals(name) && !one.revoked()))
+        .toList();
+  }
+
   /** Returns the registrations of a role's unrevoked holders. */
   public List<RingRecord.AgentEntry> holders(Delegations.Role role) {
     return content.record().agents().stream()

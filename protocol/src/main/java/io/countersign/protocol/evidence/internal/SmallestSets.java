@@ -57,7 +57,10 @@ public record SmallestSets(
         .orElseGet(() -> new SmallestSets(List.of(), List.of(), List.of(), true));
   }
 
-  /** A held key can be used by its person, and by a node that is corrupt while it is in use. */
+  /**
+   * A held or served key can be used by its person, and by a node that is corrupt while it is in
+   * use.
+   */
   private static SmallestSets of(Configuration content, KeyRecord key) {
     Map<String, Integer> quorums = quorums(content, key);
     List<Approver> approvers = approvers(content, key.name());
@@ -74,13 +77,13 @@ public record SmallestSets(
         own.exact && held.exact);
   }
 
-  /** Assigns each held key to the first of its nodes that matches. */
+  /** Assigns each held or served key to the first of its nodes that matches. */
   private static List<Approver> hosted(
       Configuration content, List<Approver> approvers, Predicate<String> node) {
     return approvers.stream()
         .map(
             one ->
-                content.policy().delegations().nodesOf(one.name()).stream()
+                content.policy().delegations().trustedBy(one.name()).stream()
                     .filter(node)
                     .findFirst()
                     .map(at -> new Approver(one.name(), one.device(), at))
@@ -115,15 +118,17 @@ public record SmallestSets(
 
   /**
    * Returns a holder who could sign alone, without searching for larger sets. A node counts with
-   * its machines and every copy of a held key.
+   * its machines, every copy of a held key, and every key that it serves to a browser.
    */
   public static Optional<String> soleHolder(Configuration content, KeyRecord key) {
     Map<String, Integer> quorums = quorums(content, key);
     List<Approver> approvers = approvers(content, key.name());
     return Stream.concat(
             Stream.of(approvers),
-            content.policy().delegations().services().stream()
-                .map(service -> hosted(content, approvers, service.node()::equals)))
+            approvers.stream()
+                .flatMap(one -> content.policy().delegations().trustedBy(one.name()).stream())
+                .distinct()
+                .map(node -> hosted(content, approvers, node::equals)))
         .flatMap(view -> new CoverSearch(key.threshold(), quorums, view).sole().stream())
         .findFirst();
   }

@@ -89,6 +89,9 @@ final class Entries {
     for (Delegations.Held held : all.held()) {
       entry("approver", held.name()).put("nodes that hold the key", or(held.nodes(), NONE));
     }
+    for (Delegations.Served served : all.served()) {
+      entry("approver", served.name()).put("node that serves the key to a browser", served.node());
+    }
     for (Delegations.Role role : all.roles()) {
       entry("approver", role.name())
           .put("holders who may act as this role", or(role.holders(), NONE));

@@ -210,7 +210,8 @@ class ConfigurationDiffTest {
                 List.of(new Delegations.Held("zoe", one)),
                 List.of(new Delegations.Role("zoe", one)),
                 List.of(new Delegations.Service("one", "host:1")),
-                one)));
+                one,
+                List.of(new Delegations.Served("zoe", "one")))));
   }
 
   /** Returns, by path, the copies of a value that differ from it in one place. */

@@ -139,13 +139,14 @@ final class ApproverChanges {
     }
   }
 
-  /** Records the node that holds a new card's keys, or that none does. */
+  /** Records the node that holds or serves a new card's keys, or that none does. */
   private void place(EnrolmentFile file, boolean isPerson) {
-    String node = file.enrolment().heldAt();
+    String node = file.enrolment().heldAt() + file.enrolment().servedBy();
     if (!node.isEmpty()) {
       Names.party(ring, Role.AGENTS, node);
       if (!isPerson) {
-        throw Names.mistake("a server-held card is for a person: a machine needs a card file");
+        throw Names.mistake(
+            "a server-held card or a key in a browser is for a person: a machine needs a card file");
       }
     }
     change.policy(policy -> policy.delegations(held -> held.enrolled(file.enrolment())));

@@ -31,6 +31,7 @@ record Overview(
    *
    * @param keys by device
    * @param heldAt the nodes that hold a person's key
+   * @param servedBy the node whose web console serves a person's key, or empty
    * @param byRules true for a machine that approves only what its rules allow
    */
   record ApproverRow(
@@ -40,6 +41,7 @@ record Overview(
       String localClass,
       String node,
       List<String> heldAt,
+      String servedBy,
       String expires,
       Map<String, List<String>> keys,
       boolean byRules,
@@ -91,6 +93,7 @@ record Overview(
         person.map(AccessPolicy.Person::agentClass).orElse(""),
         agent.node(),
         ring.policy().delegations().nodesOf(name),
+        ring.policy().delegations().servedBy(name).orElse(""),
         Instant.ofEpochSecond(agent.notAfter()).toString(),
         keys,
         machine.isPresent(),
@@ -181,7 +184,8 @@ record Overview(
                 part(", ", row.title()),
                 part(", class ", row.localClass()),
                 part(" on ", row.node())
-                    + part(", key held at ", String.join(" and ", row.heldAt())),
+                    + part(", key held at ", String.join(" and ", row.heldAt()))
+                    + part(", in the web console of ", row.servedBy()),
                 row.expires()));
     row.keys().forEach((device, keys) -> lines.add("  at " + device + ": " + Names.listed(keys)));
     if (!row.node().isEmpty() && row.rules().isEmpty()) {

@@ -50,10 +50,10 @@ final class PeopleOptions {
                 .map(Path::of)
                 .toList();
     List<EnrolmentFile> enrolments = paths.stream().map(EnrolmentFile::read).toList();
-    if (enrolments.stream().anyMatch(one -> !one.enrolment().heldAt().isEmpty())) {
+    if (enrolments.stream().anyMatch(one -> one.enrolment().v() != Enrolment.VERSION)) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "a server-held card belongs to its node's ring: start a new ring with other cards");
+          "a server-held card or a key in a browser belongs to its node's ring: start a new ring with other cards");
     }
     long names = enrolments.stream().map(EnrolmentFile::name).distinct().count();
     if (names < enrolments.size() || names < RingPlan.QUORUM) {
