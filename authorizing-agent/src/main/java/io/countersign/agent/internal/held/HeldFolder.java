@@ -1,21 +1,14 @@
 package io.countersign.agent.internal.held;
 
+import io.countersign.agent.internal.folder.PrivateFolder;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.Enc;
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The folder of a node's held keys and invitations. The node reads it for each call, so its
@@ -31,25 +24,21 @@ public final class HeldFolder {
   private static final String INVITATION = ".invitation";
   private static final int CODE_DIGITS = 32;
 
-  private final Path folder;
+  private final PrivateFolder files;
 
   /** A key in the folder. */
   public record Entry(String name, String serial) {}
 
   private record Invitation(long until) {}
 
-  private interface Io<T> {
-    T run() throws IOException;
-  }
-
   public HeldFolder(Path folder) {
-    this.folder = folder;
+    this.files = new PrivateFolder(folder);
   }
 
   /** Returns a code with which one key can be created under this name. Only its hash is stored. */
   public String invite(String name, Instant until) {
     String code = Derivations.random().hex().substring(0, CODE_DIGITS);
-    replace(invitation(name, code), Json.write(new Invitation(until.getEpochSecond())));
+    files.write(invitation(name, code), new Invitation(until.getEpochSecond()));
     return code;
   }
 
@@ -59,9 +48,9 @@ public final class HeldFolder {
    * @throws EvidenceException if there is none for this name and code, or it has expired
    */
   public void redeem(String name, String code, Instant now) {
-    Path file = invitation(name, code);
-    Optional<Invitation> found = read(file, Invitation.class);
-    boolean taken = found.isPresent() && erase(file);
+    String file = invitation(name, code);
+    Optional<Invitation> found = files.read(file, Invitation.class);
+    boolean taken = found.isPresent() && files.erase(file);
     if (!taken || now.getEpochSecond() > found.get().until()) {
       throw new EvidenceException(
           "held:invitation",
@@ -70,9 +59,9 @@ public final class HeldFolder {
     }
   }
 
-  private Path invitation(String name, String code) {
+  private String invitation(String name, String code) {
     Enc both = Derivations.label("invitation").text(Name.require("agent", name)).text(code);
-    return folder.resolve(both.sha256().hex() + INVITATION);
+    return both.sha256().hex() + INVITATION;
   }
 
   /** Returns the keys whose files can be read. */
@@ -86,7 +75,7 @@ public final class HeldFolder {
         list().stream().filter(one -> one.name().equals(name)).map(Entry::serial).toList();
     for (String serial : serials) {
       // The mark comes first: the node may be about to write the key again.
-      replace(folder.resolve(serial + DESTROYED), Json.write(new Entry(name, serial)));
+      files.write(serial + DESTROYED, new Entry(name, serial));
       erase(serial);
     }
     return serials;
@@ -94,93 +83,31 @@ public final class HeldFolder {
 
   /** Returns the keys that the operator has destroyed and the node has not yet logged. */
   List<Entry> marked() {
-    return all(DESTROYED, Entry.class);
+    return files.all(DESTROYED, Entry.class);
   }
 
   boolean isMarked(String serial) {
-    return Files.exists(folder.resolve(serial + DESTROYED));
+    return files.has(serial + DESTROYED);
   }
 
   void unmark(String serial) {
-    boolean unused = erase(folder.resolve(serial + DESTROYED));
+    files.erase(serial + DESTROYED);
   }
 
   List<StoredKey> keys() {
-    return all(KEY, StoredKey.class);
+    return files.all(KEY, StoredKey.class);
   }
 
   Optional<StoredKey> key(String serial) {
-    return read(folder.resolve(serial + KEY), StoredKey.class);
+    return files.read(serial + KEY, StoredKey.class);
   }
 
   void write(StoredKey key) {
-    replace(folder.resolve(key.serial() + KEY), Json.write(key));
+    files.write(key.serial() + KEY, key);
   }
 
   /** Overwrites and deletes a key's file, and what an interrupted write has left. */
   void erase(String serial) {
-    for (String suffix : List.of(KEY + ".new", KEY)) {
-      boolean unused = erase(folder.resolve(serial + suffix));
-    }
-  }
-
-  private static boolean erase(Path file) {
-    return io(
-        () -> {
-          try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            DurableFiles.writeAndSync(channel, new byte[Math.toIntExact(channel.size())]);
-            Files.delete(file);
-          } catch (NoSuchFileException gone) {
-            return false;
-          }
-          DurableFiles.syncParent(file);
-          return true;
-        });
-  }
-
-  private <T> List<T> all(String suffix, Class<T> type) {
-    if (!Files.isDirectory(folder)) {
-      return List.of();
-    }
-    List<Path> files =
-        io(
-            () -> {
-              try (Stream<Path> all = Files.list(folder)) {
-                return all.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
-              }
-            });
-    return files.stream().flatMap(file -> read(file, type).stream()).toList();
-  }
-
-  /** A damaged file counts as missing, so that it does not stop the other keys. */
-  private static <T> Optional<T> read(Path file, Class<T> type) {
-    return io(
-        () -> {
-          try {
-            return Optional.of(Json.read("held-key", Files.readAllBytes(file), type));
-          } catch (NoSuchFileException | EvidenceException unusable) {
-            return Optional.empty();
-          }
-        });
-  }
-
-  private void replace(Path file, byte[] content) {
-    try {
-      if (!Files.isDirectory(folder)) {
-        Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
-        DurableFiles.syncParent(folder);
-      }
-      DurableFiles.replace(file, content);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static <T> T io(Io<T> action) {
-    try {
-      return action.run();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    files.erase(serial + KEY);
   }
 }
