@@ -7,6 +7,7 @@ import { ADMIN_KEY } from './ring.js';
 
 /** @import {BatchEntry, Grant, Request} from './request.js' */
 /** @import {Agent, Ring} from './ring.js' */
+/** @typedef {Pick<Request, 'key' | 'name' | 'requester'>} Named */
 
 export const CLOCK_SKEW = 120;
 
@@ -19,17 +20,17 @@ const isRenewal = ({ key, name }) => key === ADMIN_KEY && /^renewal-\d+-of-./.te
 /** An expired card still counts for a renewal. @param {Agent} agent @param {Request} request */
 export const cardEnd = (agent, request) => (isRenewal(request) ? Infinity : agent.notAfter);
 
-/** Returns the class whose own people decide this request, if any. @param {Ring} ring @param {Request} request */
+/** Returns the class whose own people decide this request, if any. @param {Ring} ring @param {Named} request */
 export function localClass(ring, { key, name }) {
   const named = key === ADMIN_KEY && /^local-\d+-class-(.+)$/.exec(name);
   return named ? ring.policy.classes.find((one) => one.name === named[1]) : undefined;
 }
 
-/** @param {Ring} ring @param {Request} request @param {string} person */
+/** @param {Ring} ring @param {Named} request @param {string} person */
 export const isOwn = (ring, { requester, key }, person) =>
   ring.policy.requesters.some((one) => one.name === requester && one.person === person) && !ring.settings(key).selfApproval;
 
-/** Returns true if this registration's device takes its approval of the request. @param {Ring} ring @param {Request} request @param {Agent} at */
+/** Returns true if this registration's device takes its approval of the request. @param {Ring} ring @param {Named} request @param {Agent} at */
 export const serves = (ring, request, at) =>
   !ring.revokes(at.device) &&
   at.keys.includes(request.key) &&

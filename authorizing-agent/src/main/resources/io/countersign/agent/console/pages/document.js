@@ -1,0 +1,177 @@
+// Shows what a request would sign. Text, batches and grants are read in this page; the node describes the other kinds.
+import { base64url, fromBase64 } from '../core/bytes.js';
+import { CallFailed } from '../core/errors.js';
+import { dateTime, fill, h, safeText, size } from '../ui/dom.js';
+import { keepingFocus } from '../ui/list.js';
+import { badge, button, errorNotice, facts, notice } from '../ui/parts.js';
+
+/** @import {Bytes} from '../core/bytes.js' */
+/** @import {Opened} from '../core/inbox.js' */
+/** @import {BatchEntry, Grant} from '../core/request.js' */
+/** @import {Session} from '../core/session.js' */
+/** @typedef {{action: string, text: string, details: string[]}} Change */
+/** @typedef {{type: string, label: string, text: string}} Item */
+/** @typedef {{kind: string, title: string, changes: Change[], items: Item[], cut: boolean, warnings: string[]}} Review */
+
+const FIRST_LINES = 40;
+const FIRST_CHARS = 8000;
+const FIRST_ENTRIES = 20;
+
+/** @type {Record<string, import('../ui/parts.js').Tone>} */
+const ACTIONS = { add: 'ok', change: 'info', consequence: 'warn' };
+
+/** @param {string} text */
+export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** @param {number} bytes */
+export const sizeOf = (bytes) => (bytes < 0 ? 'size unknown' : size(bytes));
+
+/** @param {string[]} warnings */
+export function warningList(warnings) {
+  return warnings.length > 0 && notice('warn', warnings.length === 1 ? 'Warning' : `${warnings.length} warnings`,
+    h('ul', { class: 'plain' }, warnings.map((warning) => h('li', {}, safeText(sentence(warning))))));
+}
+
+/**
+ * Has the node describe a verified document, with the code of the terminal's sheet.
+ * @param {Session} session
+ * @param {Opened} opened
+ * @param {Bytes} content
+ * @param {{full?: boolean, entry?: number}} [options]
+ * @returns {Promise<Review>}
+ */
+export async function review(session, { id, text, request }, content, options = {}) {
+  let previous;
+  if (request.purpose === 'crl') {
+    try {
+      previous = base64url(fromBase64((await session.calls.json(`/v1/inbox/${id}/crl`)).crl));
+    } catch (error) {
+      if (!(error instanceof CallFailed && error.status === 404)) throw error;
+    }
+  }
+  return session.post('/api/review', { request: text, content: base64url(content), previous, ...options });
+}
+
+/**
+ * @param {Review} described
+ * @param {Bytes} content
+ * @param {() => Promise<Review>} inFull
+ * @returns {HTMLElement}
+ */
+export function reviewed(described, content, inFull) {
+  const text = described.kind === 'text' ? decoded(content) : null;
+  if (text !== null) return preview(text);
+  const element = h('div', { class: 'stack' }, changeList(described.changes), itemList(described.items),
+    described.kind === 'binary' && h('p', { class: 'muted' }, 'It cannot be shown. Download it, or compare it with your own copy below.'),
+    described.cut && leftOut('Not everything is shown.', async () => {
+      const all = await inFull();
+      keepingFocus(() => fill(element, warningList(all.warnings.slice(described.warnings.length)), reviewed(all, content, inFull)));
+    }));
+  return element;
+}
+
+/**
+ * @param {string} what
+ * @param {() => unknown} showAll
+ */
+function leftOut(what, showAll) {
+  return h('div', { class: 'row' }, button('Show all', showAll), h('strong', {}, what));
+}
+
+/** @param {Change[]} changes */
+export function changeList(changes) {
+  return changes.length > 0 && h('ul', { class: 'changes' }, changes.map(({ action, text, details }) =>
+    h('li', {}, badge(action === 'consequence' ? 'Effect' : sentence(action), ACTIONS[action] ?? 'bad'),
+      h('div', {}, h('strong', {}, safeText(sentence(text))), details.map((line) => h('div', { class: 'muted' }, safeText(line)))))));
+}
+
+/** @param {Item[]} items */
+function itemList(items) {
+  /** @type {Item[][]} */
+  const runs = [];
+  items.forEach((item, at) => (item.type === 'field' && items[at - 1]?.type === 'field' ? runs.at(-1)?.push(item) : runs.push([item])));
+  return runs.map((run) => {
+    if (run[0].type === 'field') return facts(run.map(({ label, text }) => [safeText(sentence(label)), safeText(text)]));
+    return run[0].type === 'text' ? quoted(run[0].text) : h('p', {}, safeText(run[0].text));
+  });
+}
+
+/** @param {string} text */
+const quoted = (text) => h('pre', { class: 'quoted' }, safeText(text, { multiline: true }));
+
+/**
+ * Returns the text of a document in UTF-8, or in UTF-16 with a byte order mark; null for other bytes.
+ * @param {Bytes} content
+ */
+export function decoded(content) {
+  const mark = (content[0] << 8) | content[1];
+  try {
+    const text = new TextDecoder({ 0xfffe: 'utf-16le', 0xfeff: 'utf-16be' }[mark] ?? 'utf-8', { fatal: true }).decode(content);
+    return text.includes('\0') ? null : text;
+  } catch {
+    return null;
+  }
+}
+
+/** @param {string} text */
+export function preview(text) {
+  const start = text.slice(0, FIRST_CHARS).split('\n', FIRST_LINES).join('\n');
+  const rest = text.slice(start.length).trimEnd().length;
+  /** @type {HTMLElement} */
+  const element = h('div', { class: 'stack' }, text ? quoted(start) : h('p', { class: 'muted' }, 'The document is empty.'),
+    rest > 0 && leftOut(`${rest.toLocaleString('en')} more characters are not shown.`, () => keepingFocus(() => fill(element, quoted(text)))));
+  return element;
+}
+
+/** @param {Grant} grant */
+export function grantTerms(grant) {
+  return facts([
+    ['Who', grant.requester], ['Key', grant.key], ['May sign', grant.purposes.join(', ')],
+    ['How many', `Up to ${grant.count.toLocaleString('en')} documents`],
+    ['From', dateTime(grant.notBefore)], ['Until', dateTime(grant.notAfter)],
+  ]);
+}
+
+/**
+ * @param {BatchEntry[]} entries
+ * @param {(slot: number, full: boolean) => Promise<Review>} describe
+ * @returns {{element: HTMLElement, marks: HTMLElement[]}} `marks` take the result of comparing each entry with a file
+ */
+export function batchList(entries, describe) {
+  const marks = entries.map(() => h('span'));
+  /** @type {(entry: BatchEntry, slot: number) => HTMLElement} */
+  const item = ({ name, purpose, size: bytes, alg, digest, content }, slot) => {
+    const body = h('div', { class: 'stack' });
+    const details = content && h('details', { open: slot < FIRST_ENTRIES }, h('summary', {}, 'Content'), body);
+    details?.addEventListener('toggle', async () => {
+      if (!details.open || !content) return;
+      try {
+        const described = await describe(slot, false);
+        fill(body, h('p', {}, safeText(sentence(described.title))), reviewed(described, content, () => describe(slot, true)));
+      } catch (error) {
+        fill(body, errorNotice(error));
+      }
+    });
+    return h('li', {}, h('div', { class: 'row' }, h('strong', {}, safeText(name)), marks[slot]),
+      h('div', { class: 'muted small' }, `${purpose} · ${sizeOf(bytes)} · ${alg}`), h('code', { class: 'muted' }, digest), details);
+  };
+  const list = h('ol', { class: 'entries' }, entries.slice(0, FIRST_ENTRIES).map(item));
+  const more = entries.length > FIRST_ENTRIES && leftOut(`${entries.length - FIRST_ENTRIES} more entries are not shown.`, () => {
+    list.append(...entries.slice(FIRST_ENTRIES).map((entry, at) => item(entry, at + FIRST_ENTRIES)));
+    keepingFocus(() => more && more.remove());
+  });
+  return { element: h('div', { class: 'stack' }, list, more), marks };
+}
+
+/**
+ * Offers the verified bytes as an attachment. Its type and file name keep a browser from running it.
+ * @param {string} name
+ * @param {Bytes} content
+ * @param {AbortSignal} signal
+ */
+export function downloadLink(name, content, signal) {
+  const href = URL.createObjectURL(new Blob([content], { type: 'application/octet-stream' }));
+  signal.addEventListener('abort', () => URL.revokeObjectURL(href));
+  const inert = /\.(txt|pdf|json|csv|md|der|pem|zip|gz|xz|tar|tgz|bin)$/i.test(name);
+  return h('a', { class: 'button', href, download: inert ? name : `${name}.bin` }, 'Download');
+}

@@ -1,0 +1,172 @@
+// The approver's open requests. A row starts as the coordinator's claim, and is verified once it is on screen.
+import { principals } from '../core/delegating.js';
+import { CheckFailed, NotAllowed } from '../core/errors.js';
+import { isOwn, serves } from '../core/rights.js';
+import { announce, fill, h, safeText, time } from '../ui/dom.js';
+import { arrange, keepingFocus } from '../ui/list.js';
+import { badge, button, empty, icon, pageHead } from '../ui/parts.js';
+import { staleNotice } from './live.js';
+import { approvals, decisionOf, isOver, stateBadge } from './progress.js';
+
+/** @typedef {import('./progress.js').RequestView} RequestView */
+/** @typedef {{view: RequestView, check: 'none' | 'verified' | 'failed', drawn: string, item: HTMLElement, link: HTMLElement}} Row */
+
+const PAGE = 50;
+const SIGNED_FIELDS = /** @type {const} */ (['name', 'key', 'requester', 'digest', 'size', 'notAfter']);
+
+/** @param {import('./routes.js').Visit} visit */
+export async function inboxPage({ session, signal }) {
+  const inbox = /** @type {import('../core/inbox.js').Inbox} */ (session.inbox);
+  const { ring, name: me } = session;
+  const [first, others] = await Promise.all([inbox.list(), principals(session).catch(() => [])]);
+  let views = first;
+  /** @type {Map<string, Row>} */
+  const rows = new Map();
+  const filter = h('input', { type: 'search', placeholder: 'Filter by name, key or requester', 'aria-label': 'Filter the requests', oninput: draw });
+  const summary = h('span');
+  const problem = h('div');
+  const nothing = h('div', { class: 'card' });
+  const groups = [group('Needs you', draw), group('Waiting for others', draw)];
+  const watch = whenVisible(signal, verify);
+
+  /** Returns the name in which this person can still decide, if any. @param {RequestView} view */
+  const seatOf = (view) => (view.state === 'collecting' ? [me, ...others] : []).find((name) =>
+    decisionOf(view, name) === 'open' && !isOwn(ring, view, name) && !isOwn(ring, view, me) && (name === me || decisionOf(view, me) === 'open') &&
+    ring.registrations(name).some((at) => serves(ring, view, at)));
+
+  /** @param {string} id */
+  async function verify(id) {
+    const row = rows.get(id);
+    if (!row) return;
+    try {
+      const { request } = await inbox.describe(id);
+      row.check = SIGNED_FIELDS.every((name) => request[name] === row.view[name]) ? 'verified' : 'failed';
+    } catch (error) {
+      if (error instanceof CheckFailed && !(error instanceof NotAllowed)) row.check = 'failed';
+    }
+    drawRow(row, me, seatOf(row.view));
+  }
+
+  /** @param {RequestView} view */
+  function itemOf(view) {
+    let row = rows.get(view.id);
+    if (!row) {
+      const link = h('a');
+      row = { view, check: 'none', drawn: '', link, item: h('li', { 'data-id': view.id }, link) };
+      rows.set(view.id, row);
+      watch(row.item);
+    } else if (SIGNED_FIELDS.some((name) => view[name] !== row?.view[name])) {
+      row.check = 'failed';
+    }
+    row.view = view;
+    drawRow(row, me, seatOf(row.view));
+    return row.item;
+  }
+
+  function draw() {
+    const words = filter.value.toLowerCase().split(/\s+/);
+    const open = views.filter((view) => !isOver(view));
+    const found = open.filter(({ name, key, requester, id }) => {
+      const text = `${name} ${key} ${requester}`.toLowerCase();
+      return words.every((word) => text.includes(word) || id.startsWith(word));
+    });
+    const waiting = open.filter(seatOf).length;
+    fill(summary, waiting ? `${waiting.toLocaleString('en')} ${waiting === 1 ? 'request needs' : 'requests need'} your decision.` : 'Nothing needs your decision.');
+    keepingFocus(() => {
+      groups[0].show(found.filter(seatOf), itemOf);
+      groups[1].show(found.filter((view) => !seatOf(view)), itemOf);
+    });
+    nothing.hidden = found.length > 0;
+    fill(nothing, open.length
+      ? empty('No request matches', 'Try fewer words, or the start of a request’s id.')
+      : empty('You are up to date', 'New requests appear here as they arrive, while this page is open.'));
+  }
+
+  inbox.watch((list) => {
+    const known = new Set(views.map((view) => view.id));
+    const listed = new Set(list.map((view) => view.id));
+    const added = list.filter((view) => !known.has(view.id) && seatOf(view)).length;
+    known.forEach((id) => listed.has(id) || rows.delete(id));
+    views = list;
+    fill(problem);
+    draw();
+    if (added) announce(added === 1 ? 'A new request needs you' : `${added} new requests need you`);
+  }, (error) => fill(problem, staleNotice(error)), signal);
+  draw();
+  return h('div', { class: 'stack' }, pageHead('Inbox', summary, h('div', { class: 'filter' }, filter)),
+    problem, groups.map((each) => each.element), nothing);
+}
+
+/**
+ * Makes a titled list that shows one page more at each click.
+ * @param {string} title
+ * @param {() => void} redraw
+ */
+function group(title, redraw) {
+  let limit = PAGE;
+  const count = badge('');
+  const list = h('ul', { class: 'requests' });
+  const more = button('Show more', () => {
+    limit += PAGE;
+    redraw();
+    list.children[limit - PAGE]?.querySelector('a')?.focus();
+  }, 'quiet');
+  const element = h('section', { class: 'card flush' }, h('h2', { class: 'row' }, title, count), list, more);
+  return {
+    element,
+    /** @type {(views: RequestView[], itemOf: (view: RequestView) => Element) => void} */
+    show(views, itemOf) {
+      fill(count, views.length.toLocaleString('en'));
+      arrange(list, views.slice(0, limit).map(itemOf));
+      more.hidden = views.length <= limit;
+      element.hidden = views.length === 0;
+    },
+  };
+}
+
+/**
+ * @param {Row} row
+ * @param {string} me
+ * @param {string} [seat]
+ */
+function drawRow(row, me, seat = me) {
+  const { view, check } = row;
+  const drawn = JSON.stringify([view, check, Math.floor(Date.now() / 60_000)]);
+  if (drawn === row.drawn) return;
+  row.drawn = drawn;
+  const decision = decisionOf(view, me);
+  const mark = { none: 'Not verified yet', verified: 'Verified', failed: 'Failed a check' }[check];
+  const own = seat !== me ? badge(`For ${seat}`, 'info') : decision !== 'open' && badge(`You ${decision}`, decision === 'approved' ? 'ok' : 'bad');
+  row.link.setAttribute('href', `#/request/${encodeURIComponent(view.id)}${seat === me ? '' : `/${seat}`}`);
+  fill(row.link,
+    h('span', { class: `mark ${{ none: 'neutral', verified: 'info', failed: 'bad' }[check]}`, role: 'img', 'aria-label': mark, title: mark },
+      icon({ none: 'clock', verified: 'shield', failed: 'bad' }[check])),
+    h('span', { class: 'subject' }, h('strong', {}, safeText(view.name)),
+      h('span', { class: 'muted small' }, 'Key ', safeText(view.key), ' · asked by ', safeText(view.requester), ' ', time(view.accepted))),
+    h('span', { class: 'row' }, check === 'failed' ? badge(mark, 'bad') : view.state === 'collecting' ? own : stateBadge(view.state)),
+    h('span', { class: 'standing muted small' }, approvals(view), h('span', {}, 'Expires ', time(view.notAfter))));
+}
+
+/**
+ * Returns a function that watches an element. Each gets one call of `action` with its id, one at a time, while it is on screen.
+ * @param {AbortSignal} signal
+ * @param {(id: string) => Promise<void>} action
+ */
+function whenVisible(signal, action) {
+  /** @type {Set<Element>} */
+  const due = new Set();
+  let running = false;
+  const observer = new IntersectionObserver(async (entries) => {
+    entries.forEach((entry) => (entry.isIntersecting ? due.add(entry.target) : due.delete(entry.target)));
+    if (running) return;
+    running = true;
+    for (const element of due) {
+      due.delete(element);
+      observer.unobserve(element);
+      if (!signal.aborted) await action(element.getAttribute('data-id') ?? '');
+    }
+    running = false;
+  });
+  signal.addEventListener('abort', () => observer.disconnect());
+  return (/** @type {Element} */ element) => observer.observe(element);
+}

@@ -1,0 +1,19 @@
+// The pages of a signed-in person, in the order of the navigation.
+import { activityPage, expiriesPage } from './activity.js';
+import { inboxPage } from './inbox.js';
+import { requestsPage, timelinePage } from './requests.js';
+import { ringPage } from './ring.js';
+import { sheetPage } from './sheet.js';
+
+/** @typedef {import('../ui/router.js').Visit<import('../core/session.js').Session>} Visit */
+
+/** @type {import('../ui/router.js').Route<import('../core/session.js').Session>[]} */
+export const routes = [
+  { path: 'inbox', title: 'Inbox', icon: 'inbox', approvers: true, render: inboxPage },
+  { path: 'request', title: 'Request', parent: 'inbox', approvers: true, render: sheetPage },
+  { path: 'ring', title: 'Ring', icon: 'ring', render: ringPage },
+  { path: 'requests', title: 'Requests', icon: 'list', render: requestsPage },
+  { path: 'timeline', title: 'Timeline', parent: 'requests', render: timelinePage },
+  { path: 'activity', title: 'Activity', icon: 'chart', render: activityPage },
+  { path: 'expiries', title: 'Expiries', icon: 'clock', render: expiriesPage },
+];

@@ -1,0 +1,197 @@
+// The approval sheet: the facts that this page verified, apart from the coordinator's claims.
+import { fromHex } from '../core/bytes.js';
+import { inboxFor, principals } from '../core/delegating.js';
+import { roleOf } from '../core/delegation.js';
+import { hashOf } from '../core/digest.js';
+import { CallFailed, CheckFailed, NotAllowed } from '../core/errors.js';
+import { nameWarnings } from '../core/names.js';
+import { isOwn, serves } from '../core/rights.js';
+import { hashWords } from '../core/words.js';
+import { dateTime, fill, h, safeText, time } from '../ui/dom.js';
+import { button, card, empty, errorNotice, facts, icon, notice, pageHead } from '../ui/parts.js';
+import { batchCopies, copiesCard, oneCopy } from './copies.js';
+import { decisionCard } from './decision.js';
+import { batchList, decoded, downloadLink, grantTerms, preview, review, reviewed, sentence, sizeOf, warningList } from './document.js';
+import { staleNotice } from './live.js';
+import { approvals, isOver, stateBadge } from './progress.js';
+
+/** @import {Inbox, Opened} from '../core/inbox.js' */
+/** @import {RequestView} from '../core/request.js' */
+/** @import {Ring} from '../core/ring.js' */
+/** @import {Review} from './document.js' */
+/** @import {Visit} from './routes.js' */
+
+const LARGEST_PREVIEW = 1 << 20;
+
+const back = () => h('a', { class: 'back', href: '#/inbox' }, 'Inbox');
+
+/** @type {(ring: Ring, name: string) => string} */
+const member = (ring, name) => `${name} (${roleOf(ring, name) ? 'role' : ring.kind(name)})`;
+
+/** @param {Visit} visit */
+export async function sheetPage(visit) {
+  const { session, params: [id = '', principal] } = visit;
+  if (!/^[0-9a-f]{64}$/.test(id)) return missing();
+  try {
+    const inbox = principal ? await inboxFor(session, principal, id) : /** @type {Inbox} */ (session.inbox);
+    const [opened, others] = await Promise.all([inbox.open(id), principals(session).catch(() => [])]);
+    return await sheet(visit, inbox, opened, others);
+  } catch (error) {
+    if (error instanceof CallFailed && error.status === 404) return missing();
+    if (error instanceof CheckFailed && !(error instanceof NotAllowed)) return refusal(id, error);
+    throw error;
+  }
+}
+
+function missing() {
+  return h('div', { class: 'stack' }, back(), pageHead('No such request'),
+    card(null, empty('The coordinator has no such request for you', 'It may have ended some time ago, or the link may be incomplete.')));
+}
+
+/**
+ * Stands in for the sheet. It shows nothing of the request, and offers no decision.
+ * @param {string} id
+ * @param {CheckFailed} error
+ */
+function refusal(id, error) {
+  return h('div', { class: 'stack' }, back(), pageHead('This request failed a check'),
+    notice('bad', 'Do not approve it, here or anywhere else', 'The data that arrived does not match its signature, so this page shows none of it.'),
+    card('Tell your administrator', facts([
+      ['Problem', safeText(sentence(error.message))], ['Check', h('code', {}, safeText(error.check))], ['Request', h('code', {}, id)],
+    ])));
+}
+
+/**
+ * @param {Visit} visit
+ * @param {Inbox} inbox
+ * @param {Opened} opened
+ * @param {string[]} others the people and roles for whom this person may act
+ */
+async function sheet({ session, signal, reload }, inbox, opened, others) {
+  const { ring } = session;
+  const { request, content, batch, grant } = opened;
+  const problem = h('div');
+  /** @type {Review | null} */
+  const described = content && await review(session, opened, content).catch((error) => {
+    fill(problem, errorNotice(error), h('div', {}, button('Try again', reload))).className = 'stack';
+    return null;
+  });
+  const warnings = [...nameWarnings('the document’s name', request.name), ...(described?.warnings ?? [])];
+  const list = batch && content && batchList(batch, (entry, full) => review(session, opened, content, { entry, full }));
+  const body = h('div', { class: 'stack' }, list?.element ?? (grant && grantTerms(grant)) ?? (content
+    ? described && reviewed(described, content, () => review(session, opened, content, { full: true }))
+    : h('p', { class: 'muted' }, request.form === 'digest' ? 'The requester sent only its digest.' : 'The coordinator no longer has it.')));
+
+  const claims = h('div', { class: 'stack' });
+  const stale = h('div');
+  /** @param {RequestView} view */
+  const onView = (view) => {
+    fill(stale);
+    fill(claims, standing(ring, opened, view));
+    decision.show(view);
+  };
+  const acting = seats(session.name, others, inbox.principal, opened.id);
+  const decision = decisionCard({ inbox, opened, acting, warnings, onView });
+  /** @param {import('./copies.js').Match} match */
+  const onMatch = (match) => decision.block(obstacle(opened, described, match));
+  onView(opened.view);
+  onMatch('none');
+  inbox.watchOne(opened, onView, (error) => {
+    if (error instanceof CheckFailed) fill(page, refusal(opened.id, error));
+    else fill(stale, staleNotice(error));
+  }, signal);
+
+  /** @param {File} file */
+  async function showCopy(file) {
+    const text = !content && file.size <= LARGEST_PREVIEW && decoded(new Uint8Array(await file.arrayBuffer()));
+    if (text) fill(body, h('p', { class: 'muted' }, 'From your own copy:'), preview(text));
+  }
+  const copies = !grant && !['admin', 'unlock'].includes(request.purpose) && copiesCard({
+    compare: batch && list ? batchCopies(batch, list.marks) : oneCopy(request, request.form === 'digest' || ['signing-input', 'cms', 'jws'].includes(described?.kind ?? ''), showCopy),
+    several: Boolean(batch), spoken: request.size < 0 ? request : null, onMatch, signal,
+  });
+  const page = h('div', { class: 'stack' }, back(),
+    pageHead(safeText(request.name), [`${request.requester} asks for key ${request.key}. The request ${request.notAfter * 1000 > Date.now() ? 'expires' : 'ended'} `, time(request.notAfter), '.']),
+    stale, warningList(warnings),
+    h('div', { class: 'split' },
+      h('div', { class: 'stack' },
+        card(null, h('div', { class: 'row between' }, h('h2', {}, safeText(sentence(described?.title ?? 'The document'))),
+          content && downloadLink(request.name, content, signal)), problem, body),
+        copies, card('Signed by the requester', signedFacts(ring, opened))),
+      h('div', { class: 'stack' }, decision.element, card('Verified in this page', checks(ring, opened, session.node)),
+        h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), claims))));
+  return page;
+}
+
+/**
+ * Returns the reason why the approval must wait, or ''.
+ * @param {Opened} opened
+ * @param {Review | null} described
+ * @param {import('./copies.js').Match} match
+ */
+function obstacle({ content, request }, described, match) {
+  if (match === 'differs') return 'You cannot approve while your comparison fails.';
+  if (content) return described ? '' : 'You cannot approve until the document can be shown.';
+  return match === 'matches' ? '' : `To approve, first choose your copy of the document${request.size < 0 ? ' or enter its digest' : ''}.`;
+}
+
+/** @type {(me: string, others: string[], current: string, id: string) => HTMLElement | false} */
+const seats = (me, others, current, id) => others.length > 0 && h('nav', { class: 'tabs', 'aria-label': 'Decide for' }, [me, ...others].map((name) =>
+  h('a', { href: `#/request/${id}${name === me ? '' : `/${encodeURIComponent(name)}`}`, 'aria-current': name === current ? 'page' : null },
+    name === me ? 'For myself' : ['For ', safeText(name)])));
+
+/** @type {(ring: Ring, opened: Opened) => HTMLElement} */
+function signedFacts(ring, { id, request, follows, unlocks }) {
+  const linked = ring.policy.requesters.find((each) => each.name === request.requester)?.person;
+  const devices = Object.keys(follows);
+  return facts([
+    ['Document', [safeText(request.name), `, ${sizeOf(request.size)}`, request.size >= 1024 && ` (${request.size.toLocaleString('en')} bytes)`]],
+    [hashOf(request.alg), h('code', {}, request.digest)],
+    ['In words', h('span', { class: 'spoken' }, hashWords(fromHex(request.digest)).join(' '))],
+    ['Key', `${request.key} (${request.purpose}), ${request.alg}`],
+    ['Asked by', [request.requester, linked && `, which ${linked} controls`]],
+    ['Valid until', dateTime(request.notAfter)],
+    ['Request', h('code', {}, id)],
+    devices.length > 0 && ['You sign for', devices.join(', ')],
+    unlocks.length > 0 && ['Unlocks', `Approving also unlocks the share of key ${request.key} at ${unlocks.join(', ')}${request.purpose === 'unlock' ? '' : ', for this request'}.`],
+  ]);
+}
+
+/** @type {(ring: Ring, opened: Opened, node: string) => HTMLElement} */
+function checks(ring, { request, content, batch, grant, follows }, node) {
+  /** @type {(text: string, tone?: string) => HTMLElement} */
+  const line = (text, tone = 'ok') => h('li', { class: tone }, icon(tone), h('span', {}, text));
+  return h('ul', { class: 'checks plain' },
+    line(`Record ${ring.sequence} follows from the ring that you enrolled in`),
+    line(`${request.requester} signed this name, key and digest`),
+    content ? line('The document has that digest') : line('No document came with the request', 'warn'),
+    Object.entries(follows).map(([device, names]) =>
+      names.length > 0 && line(`At ${device}, yours follows the approval of ${names.map((name) => member(ring, name)).join(', then ')}`)),
+    content && !batch && !grant && (request.purpose !== 'document' || decoded(content) === null) &&
+      line(`The console’s server (${node}) describes its content`, 'info'));
+}
+
+/**
+ * The decisions are the coordinator's claim. The record says who is entitled, and who is a person.
+ * @type {(ring: Ring, opened: Opened, view: RequestView) => import('../ui/dom.js').Child}
+ */
+function standing(ring, { request }, view) {
+  const { approved } = view.people;
+  const refusals = view.people.declined.filter((each) => each.lasting);
+  const refused = refusals.map((each) => each.agent);
+  const awaited = ring.agents.filter((at) => !ring.revokes(at) && serves(ring, request, at) && !isOwn(ring, request, at.name))
+    .map((at) => at.name).filter((name) => !approved.includes(name) && !refused.includes(name));
+  /** @param {string[]} names */
+  const members = (names) => [...new Set(names)].filter((name) => ring.agent(name)).map((name) => member(ring, name)).join(', ') || 'Nobody';
+  const why = view.reason || view.missing;
+  return [
+    h('div', { class: 'row between small' }, stateBadge(view.state), approvals(view)),
+    why && h('p', { class: 'muted small' }, safeText(sentence(why.slice(0, 600)))),
+    facts([
+      ['Approved', members(approved)],
+      refused.length > 0 && ['Refused', [...new Set(refusals.map((each) => `${each.agent}: ${each.reason}`))].map((text) => h('div', {}, safeText(text)))],
+      !isOver(view) && ['Awaited', members(awaited)],
+    ]),
+    h('a', { href: `#/timeline/${view.id}` }, 'See the timeline'),
+  ];
+}
