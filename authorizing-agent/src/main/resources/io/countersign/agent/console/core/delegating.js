@@ -35,6 +35,11 @@ const received = async (me) =>
 /** Returns the people and roles for whom the coordinator says that the person may act. @param {Person} me */
 export const principals = async (me) => [...new Set((await received(me)).map((one) => one.principal))];
 
+/** Returns the other people of the ring. @param {Person} me */
+export const possibleDelegates = ({ ring, card }) =>
+  [...new Set(ring.agents.filter((one) => !ring.revokes(one)).map((one) => one.name))]
+    .filter((name) => name !== card.name && ring.kind(name) === 'person' && !roleOf(ring, name)).sort();
+
 /** Returns the keys that the person can delegate. @param {Person} me */
 export const delegableKeys = ({ ring, card }) =>
   [...new Set(ring.registrations(card.name).flatMap((at) => at.keys))].filter((key) => !ring.settings(key).ownerConsent);
@@ -111,12 +116,13 @@ async function authority(me, principal, request) {
 /**
  * Sends the person's statement to the node that holds the principal's key. A node that is down may be that one.
  * @param {Person} me @param {string} principal @param {string} certificate its id; empty for a role
- * @param {string} act @param {import('./inbox.js').Opened} opened
+ * @param {string} act @param {import('./inbox.js').Fetched} opened
  * @param {{validFor?: number, reason?: string, offers?: Record<string, string>}} options
  */
-async function atDesk(me, principal, certificate, act, opened, { validFor = 0, reason = '', offers = {} }) {
+async function atDesk(me, principal, certificate, act, opened, options) {
   const { ring, card } = me;
-  const { id, text, request: { digest, key }, chains, content } = opened;
+  const { id, text, request: { digest, key, notAfter }, chains, content } = opened;
+  const { validFor = notAfter - now(), reason = '', offers = {} } = options;
   const said = { v: 1, agent: card.name, act, principal, certificate, request: id, digest, key, issued: now() };
   const call = {
     statement: await signJws(card, 'delegate-statement', said),

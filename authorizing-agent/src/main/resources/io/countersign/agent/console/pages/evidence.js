@@ -1,0 +1,97 @@
+// Has the web server check an evidence file against the ring's records. The document is hashed in this page.
+import { base64url } from '../core/bytes.js';
+import { hashFile } from '../core/digest.js';
+import { dateTime, fill, h, safeText } from '../ui/dom.js';
+import { card, errorNotice, facts, notice, pageHead, table } from '../ui/parts.js';
+import { sentence, sizeOf } from './document.js';
+
+const MAX_EVIDENCE = 8 << 20;
+/** A smaller document is sent along, so that the server can check its type. */
+const MAX_CONTENT = 1 << 20;
+
+/**
+ * @typedef {{name: string, approvals: {agent: string, via?: {text: string}}[]}} Device
+ * @typedef {{good: false, check: string, detail: string} | {good: true, digest: string, size: number,
+ *   documentChecked: boolean, evidence: {name: string, key: string, algorithm: string, requester: string,
+ *   request: string, record: number, released: number, devices: Device[],
+ *   under?: {kind: string, number: number, count: number}}}} Report
+ */
+
+/** @param {import('../ui/router.js').Visit<import('../core/session.js').Session>} visit */
+export function evidencePage({ session }) {
+  const result = h('div', { class: 'stack', 'aria-live': 'polite' });
+  /** @type {{evidence?: File, document?: File}} */
+  const files = {};
+  let turn = 0;
+
+  async function check() {
+    const mine = ++turn;
+    const { evidence, document } = files;
+    if (!evidence) return;
+    fill(result, h('div', { class: 'loading' }, 'Checking…'));
+    const ask = async () => {
+      if (evidence.size > MAX_EVIDENCE) throw new Error('This file is too large to be evidence. Is it the document?');
+      return report(await session.post('/api/evidence', { evidence: await evidence.text(), document: document && (await describe(document)) }));
+    };
+    const shown = await ask().catch(errorNotice);
+    if (mine === turn) fill(result, shown);
+  }
+
+  /** @param {keyof files} slot @param {string} title @param {string} hint */
+  function zone(slot, title, hint) {
+    const chosen = h('span', { class: 'muted small' }, hint);
+    /** @param {File | undefined} file */
+    const take = (file) => {
+      if (!file) return;
+      files[slot] = file;
+      fill(chosen, safeText(file.name));
+      input.value = '';
+      check();
+    };
+    /** @param {DragEvent} event */
+    const drag = (event) => {
+      event.preventDefault();
+      label.classList.toggle('over', event.type === 'dragover');
+      if (event.type === 'drop') take(event.dataTransfer?.files[0]);
+    };
+    const input = h('input', { type: 'file', class: 'sr-only', onchange: () => take(input.files?.[0]) });
+    const label = h('label', { class: 'drop', ondragover: drag, ondragleave: drag, ondrop: drag },
+      input, h('span', {}, h('strong', {}, title), ' or drop it here'), chosen);
+    return label;
+  }
+
+  return h('div', { class: 'stack' },
+    pageHead('Check evidence', 'See who approved a signature, and which devices made it.'),
+    h('div', { class: 'grid' },
+      zone('evidence', 'Choose the evidence', 'The file that was written beside the signature.'),
+      zone('document', 'Choose the document', 'Optional. A file of up to 1 MiB is sent to this server; of a larger one, only its digests.')),
+    result);
+}
+
+/** @param {File} file */
+async function describe(file) {
+  /** @type {Record<string, string>} */
+  const digests = {};
+  for (const hash of /** @type {const} */ (['SHA-256', 'SHA-384', 'SHA-512'])) digests[hash] = await hashFile(file, hash);
+  const content = file.size <= MAX_CONTENT ? base64url(new Uint8Array(await file.arrayBuffer())) : undefined;
+  return { size: file.size, digests, content };
+}
+
+/** @param {Report} found */
+function report(found) {
+  if (!found.good) return notice('bad', 'The check failed', safeText(sentence(found.detail)), ' ', h('code', {}, safeText(found.check)));
+  const { name, key, algorithm, requester, request, record, released, devices, under } = found.evidence;
+  return [
+    found.documentChecked
+      ? notice('ok', 'The evidence is valid, and this is its document')
+      : notice('info', 'The evidence is valid', 'Add the document to see whether it is the one that was signed.'),
+    card('Signature', facts([
+      ['Document', [safeText(name), ` (${sizeOf(found.size)})`]], ['Digest', h('code', {}, found.digest)],
+      ['Key', `${key}, ${algorithm}`], ['Requester', requester], ['Released', dateTime(released)],
+      under && ['Signed under', `A ${under.kind}: number ${under.number} of ${under.count}`],
+      ['Request', h('code', {}, request)], ['Record', record],
+    ])),
+    card('Devices that signed', table('Devices that signed', ['Device', 'Approved by'], devices.map((device) =>
+      [device.name, safeText(device.approvals.map(({ agent, via }) => via?.text ?? agent).join('; '))]))),
+  ];
+}
