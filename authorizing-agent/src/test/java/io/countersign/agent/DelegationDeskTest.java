@@ -3,6 +3,8 @@ package io.countersign.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.agent.internal.delegation.DelegationDesk;
 import io.countersign.agent.internal.delegation.DeskCalls.Matter;
 import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
@@ -22,9 +24,13 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.internal.rehearsal.Answer;
+import io.countersign.protocol.internal.rehearsal.CardProof;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.Rollback;
@@ -38,6 +44,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +72,8 @@ class DelegationDeskTest {
   private final TestPeople people = new TestPeople(Asking.RING);
   private final List<String> log = new ArrayList<>();
   private final List<byte[]> calls = new ArrayList<>();
+  private final List<String> records = new ArrayList<>(List.of(Asking.RING.text()));
+  private final List<String> submitted = new ArrayList<>();
   private DeskHistory history = new DeskHistory();
   private long validFor = 3600;
   private final Path folder;
@@ -101,7 +110,7 @@ class DelegationDeskTest {
           (adaIsHeld && name.equals("ada") ? own.held(NODE, "127.0.0.1:7443") : own)
               .sign(card::sign));
     }
-    people.take(ring, change);
+    take(change);
   }
 
   @Test
@@ -165,8 +174,7 @@ class DelegationDeskTest {
     assertThatThrownBy(() -> client.revoke(foreign.sign(card("ben").serial(), card("ben")::sign)))
         .hasMessageContaining("only ada");
     client.revoke(own.sign(terms.card(), card("ada")::sign));
-    people.take(
-        ring,
+    take(
         RingChange.of(ring)
             .policy(p -> p.delegations(all -> all.revoke(DelegationCertificate.read(other).id()))));
 
@@ -315,7 +323,7 @@ class DelegationDeskTest {
     assertThatThrownBy(() -> post("/v1/delegation/act", approving))
         .hasMessageContaining("delegation:replay");
     assertThat(act("cy", APPROVE, certificate, REQUEST).missing()).isOne();
-    people.take(ring, RingChange.of(ring).revoke("cy"));
+    take(RingChange.of(ring).revoke("cy"));
     assertThat(act("dee", APPROVE, certificate, REQUEST).others()).containsExactly("ben");
     refused("cy", APPROVE, certificate, REQUEST, "cy is revoked");
   }
@@ -377,9 +385,127 @@ class DelegationDeskTest {
         .hasMessageContaining("is taken");
   }
 
+  @Test
+  void theWebPageAndATerminalActTogetherUnderASubstitution()
+      throws InterruptedException, IOException {
+    String certificate = delegate(2, 0);
+    String id = REQUEST.id().hex();
+    try (PageScript page = page("ada", certificate)) {
+      assertThat(page.run(card("ben"), "act", APPROVE, "ada", id).get("missing").asInt()).isOne();
+      assertThat(submitted).isEmpty();
+      assertThat(act("cy", APPROVE, certificate, REQUEST).signers()).containsExactly("cy", "ben");
+      page.run(card("dee"), "act", APPROVE, "ada", id);
+      assertThat(firstSubmitted().names()).contains("ada", "dee");
+
+      byte[] payload = firstSubmitted().jws().payload().toByteArray();
+      JsonNode via = Json.read("test", payload, JsonNode.class).get("via");
+      Via half = new Via(certificate, List.of(via.at("/statements/0").asText()));
+      Via doubled = new Via(certificate, Collections.nCopies(2, half.statements().get(0)));
+      String text = REQUEST.jws().text();
+      SignedRequest other = Asking.request(2);
+      ClearKey eve = card("eve");
+      assertThat(page.run(eve, "via", via, "ada", APPROVE, id, text)).hasSize(2);
+      for (List<Object> wrong :
+          List.<List<Object>>of(
+              List.of(half, "ada", APPROVE, id, text),
+              List.of(doubled, "ada", APPROVE, id, text),
+              List.of(via, "eve", APPROVE, id, text),
+              List.of(via, "ada", "refuse", id, text),
+              List.of(via, "ada", APPROVE, other.id().hex(), other.jws().text()))) {
+        assertThatThrownBy(() -> page.run(eve, "via", wrong.toArray()))
+            .hasMessageStartingWith("delegation:");
+      }
+      assertThatThrownBy(() -> page.run(eve, "act", APPROVE, "ada", id))
+          .hasMessageContaining("not a delegate of ada");
+    }
+  }
+
+  @Test
+  void theWebPageActsAsARoleAndAnswersARehearsal() throws InterruptedException, IOException {
+    enrolPeople(false);
+    String role = client.role("desk", List.of("ben"), "127.0.0.1:7443", "code").orElseThrow();
+    setHolders(enrol(RingChange.of(ring), role), "ben");
+    CardProof proof = new CardProof(ring, "ben", REQUEST.id());
+    try (PageScript page = page("desk", "")) {
+      page.run(card("ben"), "act", APPROVE, "desk", REQUEST.id().hex());
+      assertThat(firstSubmitted().acting().orElseThrow().text()).isEqualTo("ben as desk");
+      assertThatThrownBy(() -> page.run(card("cy"), "act", APPROVE, "desk", REQUEST.id().hex()))
+          .hasMessageContaining("does not hold");
+
+      page.serve("/v1/inbox/rehearsal", body -> submit(body, ""));
+      page.run(card("ben"), "rehearse", proof.question());
+    }
+    byte[] answer = submitted.get(1).getBytes(StandardCharsets.UTF_8);
+    assertThat(proof.isProvedBy(Json.read("test", answer, Answer.class))).isTrue();
+  }
+
+  @Test
+  void theWebPageGivesUsesAndRevokesAPlainDelegation() throws IOException {
+    enrolPeople(false);
+    try (PageScript page = page("ada", "")) {
+      page.serve("/v1/inbox/delegations", body -> submit(body, ""));
+      page.run(card("ada"), "delegate", "ben", UNTIL.getEpochSecond(), List.of(TestRing.MAIN));
+      String certificate = submitted.remove(0);
+      DelegationCertificate terms = DelegationCertificate.verified(certificate, ring);
+      terms.requireAcceptable(ring, now);
+
+      page.serve("/v1/inbox/delegations", body -> listing("ada", certificate));
+      page.run(card("ben"), "act", APPROVE, "ada", REQUEST.id().hex());
+      assertThat(firstSubmitted().acting().orElseThrow().text()).startsWith("ben for ada");
+
+      page.serve("/v1/inbox/delegations/revocation", body -> submit(body, ""));
+      page.run(card("ada"), "revoke", certificate);
+      assertThat(Revocation.verified(submitted.get(1), ring).revokes(terms)).isTrue();
+    }
+  }
+
+  /** Starts the web page, with this desk and a coordinator that has one request. */
+  private PageScript page(String principal, String certificate) throws IOException {
+    SigningRequest request = REQUEST.request();
+    ObjectNode view = Json.read("test", Json.write(request), ObjectNode.class);
+    view.put("id", REQUEST.id().hex()).put("algorithm", request.alg()).put("state", "collecting");
+    view.putObject("people").putArray("approved");
+    Map<String, Object> shown = Map.of("view", view, "request", REQUEST.jws().text());
+    String target = "/v1/inbox/" + REQUEST.id().hex() + "%s?for=" + principal;
+    String act = "/v1/delegation/act";
+    return new PageScript(ring, records)
+        .serve("/v1/inbox/delegations", body -> listing(principal, certificate))
+        .serve(target.formatted(""), body -> shown)
+        .serve(target.formatted("/content"), body -> Octets.of(Asking.DOCUMENT))
+        .serve(target.formatted("/approval"), body -> submit(body, shown))
+        .serve("/api/desk/" + NODE + act, body -> Json.read(act, post(act, body), JsonNode.class));
+  }
+
+  /** The coordinator claims that everybody is a delegate. */
+  private static Object listing(String principal, String certificate) {
+    Map<String, Object> entry =
+        Map.of(
+            "principal",
+            principal,
+            "delegates",
+            CARDS.keySet(),
+            "state",
+            "active",
+            "certificate",
+            certificate);
+    return Map.of("delegations", List.of(entry));
+  }
+
+  private Object submit(byte[] evidence, Object answer) {
+    submitted.add(new String(evidence, StandardCharsets.UTF_8));
+    return answer;
+  }
+
+  private SignedApproval firstSubmitted() {
+    return verified(Outcome.done(List.of(), List.of(submitted.get(0).split(" ")), List.of()));
+  }
+
+  private void take(RingChange change) {
+    records.add(people.take(ring, change));
+  }
+
   private void setHolders(RingChange change, String... holders) {
-    people.take(
-        ring,
+    take(
         change.policy(
             p -> p.delegations(all -> all.with(new Delegations.Role("desk", List.of(holders))))));
   }
