@@ -37,7 +37,7 @@ export function evidencePage({ session }) {
     if (mine === turn) fill(result, shown);
   }
 
-  /** @param {keyof files} slot @param {string} title @param {string} hint */
+  /** @param {'evidence' | 'document'} slot @param {string} title @param {string} hint */
   function zone(slot, title, hint) {
     const chosen = h('span', { class: 'muted small' }, hint);
     /** @param {File | undefined} file */
@@ -54,7 +54,7 @@ export function evidencePage({ session }) {
       label.classList.toggle('over', event.type === 'dragover');
       if (event.type === 'drop') take(event.dataTransfer?.files[0]);
     };
-    const input = h('input', { type: 'file', class: 'sr-only', onchange: () => take(input.files?.[0]) });
+    const input = h('input', { type: 'file', class: 'sr-only', onchange: (event) => take(event.target.files[0]) });
     const label = h('label', { class: 'drop', ondragover: drag, ondragleave: drag, ondrop: drag },
       input, h('span', {}, h('strong', {}, title), ' or drop it here'), chosen);
     return label;
