@@ -166,9 +166,9 @@ public final class ConsoleFolder {
     return found;
   }
 
-  /** Returns the names that have an account, or whose erasure the node has not yet logged. */
+  /** Returns the names that have an account, or an unfinished change or erasure. */
   List<String> names() {
-    return Stream.of(ACCOUNT, ERASED)
+    return Stream.of(ACCOUNT, STAGED, ERASED)
         .flatMap(suffix -> files.names(suffix).stream())
         .map(file -> file.substring(0, file.lastIndexOf('.')))
         .distinct()
