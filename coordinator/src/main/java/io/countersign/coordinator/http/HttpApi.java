@@ -8,12 +8,16 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.javadsl.Tcp.ServerBinding;
 import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.http.internal.Listener;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
 import scala.jdk.javaapi.FutureConverters;
@@ -82,8 +86,29 @@ public final class HttpApi {
    */
   public static CompletionStage<ServerBinding> bind(
       ActorSystem<?> system, Supplier<Answers> now, HttpSetup setup) {
-    Answers all = request -> now.get().to(request);
-    return new Listener(system, setup, settings(system, setup.limits()), all).bind(system);
+    HttpSetup.Limits limits = setup.limits();
+    return new Listener(
+            system,
+            settings(system, limits),
+            Optional.of(setup.tls()),
+            limits.connections(),
+            limits.idle(),
+            new Service(now))
+        .bind(setup.host(), setup.port());
+  }
+
+  private record Service(Supplier<Answers> now) implements Listener.Service {
+    @Override
+    public CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller) {
+      return now.get().to(request);
+    }
+
+    /** Returns true if the exchange did not show that the caller belongs to the ring. */
+    @Override
+    public boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
+      return !ClientIdentity.hasCertificate(request)
+          && (answer == null || answer.status().isFailure() || Routes.isChallenge(request));
+    }
   }
 
   private static ServerSettings settings(ActorSystem<?> system, HttpSetup.Limits limits) {

@@ -1,4 +1,4 @@
-package io.countersign.coordinator.http;
+package io.countersign.coordinator.http.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

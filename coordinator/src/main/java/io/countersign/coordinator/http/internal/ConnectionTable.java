@@ -1,4 +1,4 @@
-package io.countersign.coordinator.http;
+package io.countersign.coordinator.http.internal;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Bounded table of open API connections. When it is full, a new connection evicts an old one, so
- * idle connections cannot lock clients out. Thread-safe.
+ * Bounded table of open connections. When it is full, a new connection evicts an old one, so idle
+ * connections cannot lock clients out. Thread-safe.
  *
  * <p>Connections that never sent a request go first, if they are over a quarter of all: the oldest
  * of the largest group, by address and by whether the TLS handshake has begun. Idle connections go
@@ -41,6 +41,10 @@ final class ConnectionTable {
     Caller(InetAddress from, Runnable end) {
       this.from = from;
       this.end = end;
+    }
+
+    InetAddress from() {
+      return from;
     }
   }
 

@@ -1,7 +1,7 @@
-package io.countersign.coordinator.http;
+package io.countersign.coordinator.http.internal;
 
 import akka.NotUsed;
-import akka.actor.typed.ActorSystem;
+import akka.actor.ClassicActorSystemProvider;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -10,34 +10,49 @@ import akka.stream.KillSwitches;
 import akka.stream.Materializer;
 import akka.stream.SharedKillSwitch;
 import akka.stream.TLSClosing;
+import akka.stream.TLSProtocol.SessionBytes;
 import akka.stream.TLSProtocol.SslTlsInbound;
 import akka.stream.TLSProtocol.SslTlsOutbound;
 import akka.stream.javadsl.BidiFlow;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.TLS;
+import akka.stream.javadsl.TLSPlacebo;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TCP listener of the API. Akka HTTP's own listener stops accepting at its connection limit, so
- * idle connections could lock everyone out. This one keeps accepting and evicts old connections
+ * TCP listener of an HTTP server. Akka HTTP's own listener stops accepting at its connection limit,
+ * so idle connections could lock everyone out. This one keeps accepting and evicts old connections
  * ({@link ConnectionTable}) below the TLS layer, without the peer's cooperation.
  *
  * <p>Connections are accepted one after another, so accepting must be cheap: a connection gets its
  * TLS engine and HTTP parser only when its first byte arrives, and on its own stream's thread.
  */
-final class Listener {
+public final class Listener {
   /** Linux's own limit. A client that finds the backlog full waits a second before it retries. */
   private static final int BACKLOG = 4096;
 
-  private final HttpSetup setup;
-  private final HttpApi.Answers answers;
+  /** The application behind a listener. */
+  public interface Service {
+    CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller);
+
+    /** Returns true if the exchange did not show that the caller is known. */
+    boolean isStranger(HttpRequest request, @Nullable HttpResponse answer);
+  }
+
+  private final ClassicActorSystemProvider system;
+  private final Duration idle;
+  private final Service service;
 
   /** HTTP over TLS. Built once and run for each connection, as Akka HTTP's own listener does. */
   private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers;
@@ -45,29 +60,39 @@ final class Listener {
   private final Materializer materializer;
   private final ConnectionTable callers;
 
-  Listener(
-      ActorSystem<?> system, HttpSetup setup, ServerSettings settings, HttpApi.Answers answers) {
-    this.setup = setup;
-    this.answers = answers;
-    BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls =
-        TLS.create(setup.tls(), session -> {}, TLSClosing.eagerClose());
-    this.layers = Http.get(system).serverLayer(settings).atop(tls);
+  /**
+   * @param tls creates server engines; empty for plain HTTP
+   * @param connections the most that are open; a further one evicts another
+   */
+  public Listener(
+      ClassicActorSystemProvider system,
+      ServerSettings settings,
+      Optional<Supplier<SSLEngine>> tls,
+      int connections,
+      Duration idle,
+      Service service) {
+    this.system = system;
+    this.idle = idle;
+    this.service = service;
+    BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> transport =
+        tls.isPresent() ? TLS.create(tls.get(), session -> {}, TLSClosing.eagerClose()) : plain();
+    this.layers = Http.get(system).serverLayer(settings).atop(transport);
     this.materializer = Materializer.createMaterializer(system);
-    this.callers = new ConnectionTable(setup.limits().connections());
+    this.callers = new ConnectionTable(connections);
+  }
+
+  private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> plain() {
+    return BidiFlow.<SslTlsOutbound, SslTlsOutbound, SessionBytes, SslTlsInbound>fromFunctions(
+            out -> out, in -> in)
+        .atop(TLSPlacebo.getInstance());
   }
 
   /**
    * @return fails if the address cannot be bound
    */
-  CompletionStage<Tcp.ServerBinding> bind(ActorSystem<?> system) {
+  public CompletionStage<Tcp.ServerBinding> bind(String host, int port) {
     return Tcp.get(system.classicSystem())
-        .bind(
-            setup.host(),
-            setup.port(),
-            BACKLOG,
-            List.of(),
-            /* halfClose= */ false,
-            Optional.empty())
+        .bind(host, port, BACKLOG, List.of(), /* halfClose= */ false, Optional.empty())
         .to(Sink.foreach(this::serve))
         .run(materializer);
   }
@@ -89,7 +114,7 @@ final class Listener {
                       return NotUsed.getInstance();
                     }),
             Flow.of(ByteString.class).via(end.flow()));
-    BidiFlow.<ByteString, ByteString>bidirectionalIdleTimeout(setup.limits().idle())
+    BidiFlow.<ByteString, ByteString>bidirectionalIdleTimeout(idle)
         .atop(ending)
         .join(connection.flow())
         .join(Flow.lazyFlow(() -> onFirstByte(caller)))
@@ -112,21 +137,15 @@ final class Listener {
 
   private CompletionStage<HttpResponse> answer(HttpRequest request, ConnectionTable.Caller caller) {
     callers.requestArrived(caller);
-    return answers
-        .to(request)
+    return service
+        .answer(request, caller.from())
         .whenComplete(
             (answer, failure) -> {
-              if (isStranger(request, answer)) {
+              if (service.isStranger(request, answer)) {
                 callers.answeredStranger(caller);
               } else {
                 callers.answered(caller);
               }
             });
-  }
-
-  /** Returns true if the exchange did not show that the caller belongs to the ring. */
-  private static boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
-    return !ClientIdentity.hasCertificate(request)
-        && (answer == null || answer.status().isFailure() || Routes.isChallenge(request));
   }
 }
