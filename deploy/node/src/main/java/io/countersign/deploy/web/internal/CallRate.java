@@ -9,11 +9,17 @@ import java.util.Map;
 final class CallRate {
   static final int PER_SECOND = 100;
 
+  private final int perSecond;
   private final Clock clock;
   private final Map<InetAddress, Integer> calls = new HashMap<>();
   private long second;
 
   CallRate(Clock clock) {
+    this(PER_SECOND, clock);
+  }
+
+  CallRate(int perSecond, Clock clock) {
+    this.perSecond = perSecond;
     this.clock = clock;
   }
 
@@ -23,6 +29,6 @@ final class CallRate {
       second = now;
       calls.clear();
     }
-    return calls.merge(caller, 1, Integer::sum) <= PER_SECOND;
+    return calls.merge(caller, 1, Integer::sum) <= perSecond;
   }
 }

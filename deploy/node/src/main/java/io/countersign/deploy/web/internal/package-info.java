@@ -1,6 +1,13 @@
 /**
- * The HTTPS listener of an agents' node: {@code NodeListener}, limited by {@code CallRate}, {@code
- * Workers} and {@code Slots}.
+ * The listeners of a node besides its cluster port.
+ *
+ * <ul>
+ *   <li>{@code NodeListener} serves programs, on the threads of {@code Workers}.
+ *   <li>{@code WebServer} serves browsers. {@code WebCalls} admits a call under {@code
+ *       BrowserRules} and runs its {@code WebRoute}, such as {@code StaticFiles}. {@code
+ *       WebCertificate} keeps the certificate current.
+ *   <li>{@code CallRate} and {@code Slots} limit each address.
+ * </ul>
  */
 @NullMarked
 package io.countersign.deploy.web.internal;

@@ -1,0 +1,29 @@
+package io.countersign.deploy.web.internal;
+
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.thresholdrsa.Octets;
+
+/**
+ * The answer of a {@link WebServer}'s route.
+ *
+ * @param type the media type
+ */
+public record Reply(int status, String type, Octets body) {
+  public static final String JSON = "application/json";
+  public static final String BYTES = "application/octet-stream";
+
+  private record Problem(String code, String detail) {}
+
+  public static Reply ok(String type, byte[] body) {
+    return new Reply(200, type, Octets.of(body));
+  }
+
+  public static Reply json(Object value) {
+    return ok(JSON, Json.write(value));
+  }
+
+  static Reply problem(int status, String code, String detail) {
+    return new Reply(
+        status, "application/problem+json", Octets.of(Json.write(new Problem(code, detail))));
+  }
+}

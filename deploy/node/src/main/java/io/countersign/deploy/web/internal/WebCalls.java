@@ -1,0 +1,158 @@
+package io.countersign.deploy.web.internal;
+
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.stream.Materializer;
+import io.countersign.protocol.evidence.EvidenceException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import org.slf4j.LoggerFactory;
+
+/** Admits the calls of a {@link WebServer} within its limits, and runs their routes. */
+final class WebCalls {
+  /** Loading a page takes some 50 calls, and an office shares one address. */
+  static final int PER_SECOND = 500;
+
+  /** Each open page keeps one call waiting for news. */
+  private static final int RUNNING = 512;
+
+  private static final int RUNNING_PER_ADDRESS = 128;
+
+  /** Parsing multiplies a body's size, so only a few larger ones are in memory at a time. */
+  private static final int SMALL_BYTES = 32 * 1024;
+
+  private static final int MEDIUM_BYTES = 1024 * 1024;
+  private static final Duration SMALL_BODY = Duration.ofSeconds(10);
+  private static final Duration LARGE_BODY = Duration.ofSeconds(60);
+
+  private final List<WebRoute> routes;
+  private final Executor threads;
+  private final Materializer streams;
+  private final CallRate rate;
+  private final Slots running = new Slots(RUNNING, RUNNING_PER_ADDRESS);
+  private final Slots medium = new Slots(16, 4);
+  private final Slots large = new Slots(2, 1);
+
+  WebCalls(List<WebRoute> routes, Executor threads, Materializer streams, Clock clock) {
+    this.routes = List.copyOf(routes);
+    this.threads = threads;
+    this.streams = streams;
+    this.rate = new CallRate(PER_SECOND, clock);
+  }
+
+  CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller, URI origin) {
+    Exchange exchange = new Exchange(request, caller);
+    if (!rate.admits(caller) || !running.take(caller)) {
+      return CompletableFuture.completedFuture(
+          exchange.respond(
+              Reply.problem(429, "too-many-calls", "too many calls: try again in a second")));
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return exchange.respond(exchange.reply(origin));
+          } finally {
+            exchange.held.forEach(slots -> slots.release(caller));
+            running.release(caller);
+          }
+        },
+        threads);
+  }
+
+  /** One request and its answer. */
+  private final class Exchange {
+    private final HttpRequest request;
+    private final InetAddress caller;
+    private List<Slots> held = List.of();
+    private boolean read;
+
+    Exchange(HttpRequest request, InetAddress caller) {
+      this.request = request;
+      this.caller = caller;
+    }
+
+    Reply reply(URI origin) {
+      try {
+        BrowserRules.check(request, origin);
+        return route();
+      } catch (Refusal e) {
+        return e.reply();
+      } catch (EvidenceException e) {
+        return Reply.problem(400, e.check(), String.valueOf(e.getMessage()));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return Reply.problem(503, "busy", "the server is stopping: try again");
+      } catch (IOException | RuntimeException e) {
+        LoggerFactory.getLogger(WebServer.class).error("a call failed", e);
+        return Reply.problem(500, "internal", "the call failed: see the server's output");
+      }
+    }
+
+    private Reply route() throws IOException, InterruptedException {
+      String path = request.getUri().getPathString();
+      WebRoute route =
+          routes.stream()
+              .filter(one -> one.matches(request.method().value(), path))
+              .findFirst()
+              .orElseThrow(() -> Refusal.notFound("this server has no such route"));
+      return route
+          .handler()
+          .answer(
+              new WebRoute.Call(
+                  path.substring(route.path().length()),
+                  caller,
+                  name -> BrowserRules.header(request, name),
+                  () -> body(route.maxBytes())));
+    }
+
+    private byte[] body(int maxBytes) throws InterruptedException {
+      long length = request.entity().getContentLengthOption().orElse(-1);
+      if (length < 0 || length > maxBytes) {
+        throw new Refusal(
+            length < 0 ? 411 : 413,
+            "too-large",
+            "a body needs a Content-Length of at most " + maxBytes);
+      }
+      if (length > SMALL_BYTES) {
+        Slots slots = length > MEDIUM_BYTES ? large : medium;
+        if (!slots.take(caller)) {
+          throw new Refusal(503, "busy", "the server is reading other large calls: try again");
+        }
+        held = List.of(slots);
+      }
+      read = true;
+      Duration time = length > MEDIUM_BYTES ? LARGE_BODY : SMALL_BODY;
+      try {
+        return request
+            .entity()
+            .toStrict(time.toMillis(), maxBytes, streams)
+            .toCompletableFuture()
+            .get()
+            .getData()
+            .toArray();
+      } catch (ExecutionException e) {
+        throw new Refusal(408, "too-slow", "the body did not arrive in time: try again");
+      }
+    }
+
+    HttpResponse respond(Reply reply) {
+      if (!read) {
+        // Otherwise the connection is reset, and a browser never sees the reason.
+        request.discardEntityBytes(streams);
+      }
+      return HttpResponse.create()
+          .withStatus(reply.status())
+          .addHeaders(BrowserRules.HEADERS)
+          .withEntity(ContentTypes.parse(reply.type()), reply.body().toByteArray());
+    }
+  }
+}

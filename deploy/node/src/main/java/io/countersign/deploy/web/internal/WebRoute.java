@@ -1,0 +1,48 @@
+package io.countersign.deploy.web.internal;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * A route of a {@link WebServer}.
+ *
+ * @param path the whole path, or a prefix if it ends with a slash
+ * @param maxBytes the limit of the body
+ */
+public record WebRoute(String method, String path, int maxBytes, Handler handler) {
+  /** Answers a call. It may block, and throws {@link Refusal} to refuse. */
+  @FunctionalInterface
+  public interface Handler {
+    Reply answer(Call call) throws IOException, InterruptedException;
+  }
+
+  /** A body that is read only on demand, so that a handler can check the caller first. */
+  @FunctionalInterface
+  public interface Body {
+    byte[] read() throws InterruptedException;
+  }
+
+  /**
+   * One call.
+   *
+   * @param rest the part of the path after the route's prefix, not decoded
+   */
+  public record Call(
+      String rest, InetAddress caller, Function<String, Optional<String>> header, Body body) {}
+
+  public static WebRoute get(String path, Handler handler) {
+    return new WebRoute("GET", path, 0, handler);
+  }
+
+  /** Creates a route that takes JSON or raw bytes. */
+  public static WebRoute post(String path, int maxBytes, Handler handler) {
+    return new WebRoute("POST", path, maxBytes, handler);
+  }
+
+  boolean matches(String otherMethod, String otherPath) {
+    return method.equals(otherMethod)
+        && (path.endsWith("/") ? otherPath.startsWith(path) : otherPath.equals(path));
+  }
+}

@@ -1,0 +1,181 @@
+package io.countersign.deploy.web.internal;
+
+import akka.actor.ActorSystem;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.settings.ServerSettings;
+import akka.stream.Materializer;
+import com.typesafe.config.ConfigFactory;
+import io.countersign.coordinator.http.internal.Listener;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A web server for browsers, at one origin. It has an actor system of its own, so that its callers
+ * cannot delay a node's messages.
+ */
+public final class WebServer implements AutoCloseable {
+  /** A quarter of them may be idle. */
+  private static final int CONNECTIONS = 2048;
+
+  /** Longer than any relayed long poll. */
+  private static final Duration IDLE = Duration.ofSeconds(90);
+
+  private static final String SETTINGS =
+      """
+      akka {
+        loglevel = ERROR
+        stdout-loglevel = OFF
+        loggers = ["akka.event.slf4j.Slf4jLogger"]
+        log-dead-letters = off
+        daemonic = on
+        jvm-shutdown-hooks = off
+        library-extensions = []
+        java-flight-recorder.enabled = off
+        scheduler.tick-duration = 100 ms
+        actor.default-dispatcher.fork-join-executor { parallelism-min = 2, parallelism-max = 4 }
+        actor.internal-dispatcher = akka.actor.default-dispatcher
+        http.server {
+          server-header = ""
+          idle-timeout = 90 s
+          request-timeout = off
+          parsing {
+            max-content-length = 32m
+            # Headers are compared as they were sent.
+            modeled-header-parsing = off
+          }
+        }
+      }
+      """;
+
+  private final ActorSystem system =
+      ActorSystem.create(
+          "web",
+          ConfigFactory.parseString(SETTINGS).withFallback(ConfigFactory.defaultReference()));
+  private final ExecutorService threads = Executors.newCachedThreadPool(WebServer::daemon);
+  private final CompletableFuture<URI> origin = new CompletableFuture<>();
+
+  private WebServer(
+      InetSocketAddress address,
+      Optional<Supplier<SSLEngine>> tls,
+      IntFunction<URI> originAt,
+      List<WebRoute> routes,
+      Clock clock)
+      throws IOException {
+    WebCalls calls = new WebCalls(routes, threads, Materializer.matFromSystem(system), clock);
+    Listener listener =
+        new Listener(
+            system, ServerSettings.create(system), tls, CONNECTIONS, IDLE, new Service(calls));
+    try {
+      int port =
+          listener
+              .bind(address.getHostString(), address.getPort())
+              .toCompletableFuture()
+              .join()
+              .localAddress()
+              .getPort();
+      origin.complete(originAt.apply(port));
+    } catch (CompletionException e) {
+      close();
+      throw new IOException(
+          "cannot listen at %s:%d: the port is in use or not allowed, or the address is not this machine's"
+              .formatted(address.getHostString(), address.getPort()),
+          e);
+    }
+  }
+
+  /**
+   * Listens with TLS.
+   *
+   * @param origin as {@link Origin#https} returns it
+   * @param tls asked for each connection, so that a renewed certificate takes effect
+   * @param routes the first that matches answers
+   * @throws IOException if the address cannot be bound
+   */
+  public static WebServer https(
+      InetSocketAddress address,
+      URI origin,
+      Supplier<SSLContext> tls,
+      List<WebRoute> routes,
+      Clock clock)
+      throws IOException {
+    return new WebServer(
+        address, Optional.of(() -> engine(tls.get())), port -> origin, routes, clock);
+  }
+
+  /**
+   * Listens without TLS at {@code http://localhost}, which browsers treat as secure.
+   *
+   * @param port 0 for any free one
+   * @throws IOException if the port cannot be bound
+   */
+  public static WebServer loopback(int port, List<WebRoute> routes, Clock clock)
+      throws IOException {
+    return new WebServer(
+        new InetSocketAddress(InetAddress.getLoopbackAddress().getHostAddress(), port),
+        Optional.empty(),
+        bound -> URI.create("http://localhost" + (bound == 80 ? "" : ":" + bound)),
+        routes,
+        clock);
+  }
+
+  public URI origin() {
+    return origin.join();
+  }
+
+  private static SSLEngine engine(SSLContext context) {
+    SSLEngine engine = context.createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setEnabledProtocols(new String[] {"TLSv1.3"});
+    return engine;
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "web-call");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private final class Service implements Listener.Service {
+    private final WebCalls calls;
+
+    Service(WebCalls calls) {
+      this.calls = calls;
+    }
+
+    @Override
+    public CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller) {
+      return origin.thenCompose(own -> calls.answer(request, caller, own));
+    }
+
+    /** Anybody may load a page, so idle connections are shared out by address alone. */
+    @Override
+    public boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
+      return true;
+    }
+  }
+
+  /** Stops listening. A running call is not interrupted, since that would close its files. */
+  @Override
+  public void close() {
+    system.terminate();
+    system.getWhenTerminated().toCompletableFuture().join();
+    threads.shutdown();
+  }
+}
