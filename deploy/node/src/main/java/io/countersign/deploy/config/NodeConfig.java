@@ -219,8 +219,17 @@ public record NodeConfig(
    *
    * @param people agents who keep their own cards and decide in person
    */
-  public record AgentsPart(List<CardFiles> cards, List<String> people, Optional<HeldKeys> heldKeys)
+  public record AgentsPart(
+      List<CardFiles> cards,
+      List<String> people,
+      Optional<HeldKeys> heldKeys,
+      Optional<Console> console)
       implements Part {
+    /** Creates the settings of a node that serves no web console. */
+    public AgentsPart(List<CardFiles> cards, List<String> people, Optional<HeldKeys> heldKeys) {
+      this(cards, people, heldKeys, Optional.empty());
+    }
+
     /** Creates the settings of a node that holds no keys for people. */
     public AgentsPart(List<CardFiles> cards, List<String> people) {
       this(cards, people, Optional.empty());
@@ -239,6 +248,29 @@ public record NodeConfig(
    * @param folder holds the wrapped keys and the invitations
    */
   public record HeldKeys(Endpoint listen, Path folder) {}
+
+  /**
+   * The web console of an agents' node.
+   *
+   * @param url the origin at which browsers reach it
+   * @param listen the local address of its HTTPS listener
+   * @param folder holds the wrapped keys and the invitations
+   * @param api the coordinators to which it relays
+   * @param tls empty for a self-signed certificate in the folder
+   */
+  public record Console(
+      URI url,
+      Endpoint listen,
+      Path folder,
+      List<ClientConfig.Coordinator> api,
+      Optional<PemFiles> tls) {
+    public Console {
+      api = List.copyOf(api);
+    }
+  }
+
+  /** The PEM files of a certificate chain and its private key. */
+  public record PemFiles(Path certificate, Path key) {}
 
   /**
    * A hosted card.

@@ -106,7 +106,7 @@ public final class NodeConfigReader {
     return new ClientConfig(ring, requester, recordFile, pin, coordinators, identity, tls, base);
   }
 
-  private static ClientConfig.Coordinator coordinator(Fields api, Problems problems) {
+  static ClientConfig.Coordinator coordinator(Fields api, Problems problems) {
     String name = name(api, "coordinator", problems);
     Endpoint endpoint = api.endpoint();
     api.close();
@@ -193,7 +193,11 @@ public final class NodeConfigReader {
         return part;
       }
       case "agents" -> {
-        return agents(fields.objects("cards"), heldKeys(fields, local), problems);
+        Optional<NodeConfig.Console> console =
+            fields.has("console")
+                ? Optional.of(ConsoleReader.read(fields.object("console"), local, problems))
+                : Optional.empty();
+        return agents(fields.objects("cards"), heldKeys(fields, local), console, problems);
       }
       case "coordinator" -> {
         return CoordinatorReader.part(fields.object("coordinator"), problems);
@@ -269,7 +273,10 @@ public final class NodeConfigReader {
   }
 
   private static AgentsPart agents(
-      List<Fields> cards, Optional<NodeConfig.HeldKeys> held, Problems problems) {
+      List<Fields> cards,
+      Optional<NodeConfig.HeldKeys> held,
+      Optional<NodeConfig.Console> console,
+      Problems problems) {
     List<CardFiles> hosted = new ArrayList<>();
     List<String> people = new ArrayList<>();
     for (Fields fields : cards) {
@@ -288,7 +295,7 @@ public final class NodeConfigReader {
       }
       fields.close();
     }
-    return new AgentsPart(hosted, people, held);
+    return new AgentsPart(hosted, people, held, console);
   }
 
   private static String name(Fields fields, String key, Problems problems) {
@@ -369,6 +376,10 @@ public final class NodeConfigReader {
         problems.secret("card of " + card.agent(), card.card());
         problems.secret("PIN of " + card.agent(), card.pinFile());
       }
+      agents
+          .console()
+          .flatMap(NodeConfig.Console::tls)
+          .ifPresent(files -> ConsoleReader.checkFiles(files, problems));
     } else if (config.part() instanceof CoordinatorPart coordinator) {
       if (coordinator.database().isPresent()) {
         problems.secret("database password", coordinator.database().get().passwordFile());

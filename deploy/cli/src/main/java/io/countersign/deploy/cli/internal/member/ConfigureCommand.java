@@ -79,7 +79,7 @@ public final class ConfigureCommand implements Callable<Integer> {
     } else {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "%s has the role %s: give --card and --pin-file or --held-keys for agents, --database-url for coordinator, --target for heartbeat, or --operators for satellite"
+          "%s has the role %s: give --card and --pin-file, --held-keys or --console for agents, --database-url for coordinator, --target for heartbeat, or --operators for satellite"
               .formatted(name, config.role().label()));
     }
     file.save();

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options for those settings of a node that the ring's records do not hold. */
@@ -72,13 +73,15 @@ final class NodeSettings {
       description = "For an agents' node: hold people's keys, and serve their cards here.")
   private String heldKeys = "";
 
+  @Mixin private ConsoleSettings console = new ConsoleSettings();
+
   /** Returns true if an option for a node of this role was given. */
   boolean isFor(Role role) {
     return switch (role) {
       case SATELLITE -> !operators.isEmpty();
       case HEARTBEAT -> !targets.isEmpty();
       case COORDINATOR -> !url.isEmpty();
-      case AGENTS -> !heldKeys.isEmpty();
+      case AGENTS -> !heldKeys.isEmpty() || console.isGiven();
       default -> false;
     };
   }
@@ -105,6 +108,7 @@ final class NodeSettings {
     if (!heldKeys.isEmpty()) {
       JoinRequest.endpoint(heldKeys);
     }
+    console.check(ring);
     targets.forEach(
         (device, address) -> {
           require(
@@ -164,7 +168,10 @@ final class NodeSettings {
               .collect(Collectors.joining(", ", "[", "]")));
       config.set("satellite.operators-needed", Integer.toString(needed));
     } else if (role == Role.AGENTS) {
-      putHeldKeys(config, Endpoint.parse(heldKeys));
+      if (!heldKeys.isEmpty()) {
+        putHeldKeys(config, Endpoint.parse(heldKeys));
+      }
+      console.applyTo(config);
     } else if (role == Role.HEARTBEAT) {
       putTargets(config, targets);
     } else {

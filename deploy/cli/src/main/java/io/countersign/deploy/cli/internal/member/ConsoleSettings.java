@@ -1,0 +1,184 @@
+package io.countersign.deploy.cli.internal.member;
+
+import com.typesafe.config.ConfigUtil;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.Problems;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.web.internal.Origin;
+import io.countersign.deploy.web.internal.PemIdentity;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that switch on the web console of an agents' node, or change its settings. */
+final class ConsoleSettings {
+  private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1");
+
+  @Option(
+      names = "--console",
+      paramLabel = "URL",
+      description = "For an agents' node: serve the web console, which browsers open at this URL.")
+  private String url = "";
+
+  @Option(
+      names = "--console-listen",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where the console listens (default: the URL's port, on all addresses unless its host is"
+              + " localhost).")
+  private String listen = "";
+
+  @Option(
+      names = "--console-api",
+      paramLabel = "NAME=HOST:PORT",
+      description =
+          "A coordinator and the address of its API. May be repeated (default: those of the"
+              + " requester on this machine).")
+  private Map<String, String> api = new LinkedHashMap<>();
+
+  @Option(
+      names = "--console-certificate",
+      paramLabel = "FILE",
+      description =
+          "The console's certificate chain, as PEM. The node reads renewals from the same path"
+              + " (default: a self-signed certificate).")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--console-key",
+      paramLabel = "FILE",
+      description = "The private key of that certificate, as PEM.")
+  private @Nullable Path key;
+
+  /** Switches a node's console on, with the defaults for all but its URL. */
+  static void put(ConfigFile config, URI url) {
+    ConsoleSettings settings = new ConsoleSettings();
+    settings.url = url.toString();
+    settings.applyTo(config);
+  }
+
+  boolean isGiven() {
+    return !url.isEmpty() || !listen.isEmpty() || !api.isEmpty() || certificate != null;
+  }
+
+  /** Checks the given options against the ring. */
+  void check(Ring ring) {
+    if (!url.isEmpty()) {
+      URI unused = origin();
+    }
+    if (!listen.isEmpty()) {
+      JoinRequest.endpoint(listen);
+    }
+    api.forEach(
+        (name, address) -> {
+          if (ring.inForce(Role.COORDINATOR).stream().noneMatch(one -> one.name().equals(name))) {
+            throw failure("--console-api: the ring has no coordinator " + Name.printable(name));
+          }
+          JoinRequest.endpoint(address);
+        });
+    if (certificate != null && key != null) {
+      checkFiles(certificate, key);
+    } else if (certificate != null || key != null) {
+      throw failure("give --console-certificate and --console-key together");
+    }
+  }
+
+  private static void checkFiles(Path certificate, Path key) {
+    Problems problems = new Problems();
+    problems.trusted("certificate", certificate);
+    problems.secret("key", key);
+    problems.throwIfAny("The console cannot use these files");
+    try {
+      PemIdentity.read(certificate, key);
+    } catch (IOException e) {
+      throw failure(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Puts the given options into a node's configuration, and keeps its other console settings. */
+  void applyTo(ConfigFile config) {
+    if (!isGiven()) {
+      return;
+    }
+    if (!config.has("console")) {
+      if (url.isEmpty()) {
+        throw failure("this node serves no console yet: add --console https://HOST:PORT");
+      }
+      config.set("console", "{\n  folder = console\n}");
+    }
+    if (!url.isEmpty()) {
+      config.set("console.url", ConfigUtil.quoteString(origin().toString()));
+    }
+    if (!url.isEmpty() || !listen.isEmpty()) {
+      config.set("console.listen", "{ " + ConfigFile.fields(address()) + " }");
+    }
+    if (!api.isEmpty() || !config.has("console.api")) {
+      config.set(
+          "console.api",
+          coordinators(config).entrySet().stream()
+              .map(
+                  one ->
+                      "{ coordinator = \"%s\", %s }"
+                          .formatted(
+                              one.getKey(), ConfigFile.fields(Endpoint.parse(one.getValue()))))
+              .toList());
+    }
+    if (certificate != null && key != null) {
+      config.set("console.certificate", quoted(certificate));
+      config.set("console.key", quoted(key));
+    }
+  }
+
+  private URI origin() {
+    try {
+      return Origin.https(url);
+    } catch (IllegalArgumentException e) {
+      throw failure("--console: " + e.getMessage());
+    }
+  }
+
+  private Endpoint address() {
+    if (!listen.isEmpty()) {
+      return Endpoint.parse(listen);
+    }
+    URI origin = origin();
+    return new Endpoint(
+        LOOPBACK.contains(origin.getHost()) ? "127.0.0.1" : "0.0.0.0", Origin.port(origin));
+  }
+
+  private Map<String, String> coordinators(ConfigFile config) {
+    if (!api.isEmpty()) {
+      return api;
+    }
+    Path client = new RingFolder(config.folder().resolve("../..").normalize()).clientConfig();
+    if (!Files.exists(client)) {
+      throw failure(
+          "it is not known where the coordinators' API listens: add --console-api NAME=HOST:PORT");
+    }
+    Map<String, String> known = new LinkedHashMap<>();
+    NodeConfigReader.readClient(client)
+        .coordinators()
+        .forEach(one -> known.put(one.name(), one.api().toString()));
+    return known;
+  }
+
+  private static String quoted(Path file) {
+    return ConfigUtil.quoteString(file.toAbsolutePath().toString());
+  }
+
+  private static CommandFailure failure(String sentence) {
+    return new CommandFailure(ExitCode.LOCAL, sentence);
+  }
+}
