@@ -1,11 +1,12 @@
 package io.countersign.deploy.cli.internal.audit;
 
+import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.cli.internal.file.EvidenceView;
+import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -86,7 +87,7 @@ final class AuditEvidenceCommand implements Callable<Integer> {
             CommandInputs.of(options, archive, record.file(options)));
     target.writePrivately(Octets.of(evidence.octets()));
     Optional<EvidenceReport> report = checked(evidence, ring);
-    report.map(EvidenceFiles::lines).orElse(List.of()).forEach(Console::say);
+    report.map(EvidenceText::lines).orElse(List.of()).forEach(Console::say);
     if (target.isStandardOutput()) {
       return ExitCode.DONE.code();
     }

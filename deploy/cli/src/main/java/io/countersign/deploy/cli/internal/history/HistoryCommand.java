@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.history;
 
+import io.countersign.deploy.review.internal.History;
+import io.countersign.deploy.review.internal.History.Entry;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.inbox.ApproverOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -29,23 +31,16 @@ import picocli.CommandLine.Mixin;
 public final class HistoryCommand implements Callable<Integer> {
   @Mixin private ApproverOptions options = new ApproverOptions();
 
-  private record Entry(int sequence, long issued, String hash, List<Change> changes) {}
-
   private record Result(String ring, List<Entry> records) {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<Revision> revisions = Revision.replay(options.records());
-    List<Entry> entries = new ArrayList<>();
-    Configuration before = revisions.get(0).configuration();
-    for (Revision revision : revisions) {
-      Configuration after = revision.configuration();
-      List<Change> changes = ConfigurationDiff.between(before, after).changes();
-      entries.add(new Entry(entries.size(), after.record().issued(), revision.hash(), changes));
-      before = after;
-    }
+    ApproverOptions.Records records = options.records();
+    History history = new History(records.texts().get(0), records.genesis());
+    records.texts().stream().skip(1).forEach(history::add);
+    List<Entry> entries = history.entries();
     if (options.json()) {
-      Console.json(new Result(before.record().ring(), entries));
+      Console.json(new Result(history.ring().name(), entries));
     } else {
       entries.forEach(HistoryCommand::print);
     }

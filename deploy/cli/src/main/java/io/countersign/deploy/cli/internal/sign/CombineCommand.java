@@ -1,10 +1,11 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.cli.internal.file.EvidenceView;
+import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.RingPin;
@@ -90,7 +91,7 @@ public final class CombineCommand implements Callable<Integer> {
                 EvidenceCheck.report(
                     given, pin, EvidenceFiles.subject(document), Optional.empty()));
     target.write(found.findings().signature().octets());
-    EvidenceFiles.lines(found).forEach(Console::say);
+    EvidenceText.lines(found).forEach(Console::say);
     if (!trusted) {
       Console.say(
           "no --ring was given, so the ring and key are not authenticated: run verify with a public"

@@ -6,7 +6,7 @@ import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.cli.internal.file.EvidenceLimits;
+import io.countersign.deploy.review.internal.EvidenceLimits;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.offline.EvidenceCheck;
@@ -81,7 +81,7 @@ record FormatEvidence(String sentence, EvidenceReport report) {
                 evidence,
                 EvidenceCheck.report(
                     evidence, pin, EvidenceFiles.subject(input), Optional.of(one.signature())),
-                input));
+                input.content()));
   }
 
   private static RSAPublicKey key(EvidenceFile evidence, Octets pin, EvidenceReport report) {

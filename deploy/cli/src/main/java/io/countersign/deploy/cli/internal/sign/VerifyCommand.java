@@ -1,13 +1,14 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.cli.internal.file.EvidenceLimits;
-import io.countersign.deploy.cli.internal.file.EvidenceView;
+import io.countersign.deploy.review.internal.EvidenceLimits;
+import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.deploy.cli.internal.file.InputFile;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.file.SignatureInput;
@@ -153,7 +154,7 @@ public final class VerifyCommand implements Callable<Integer> {
                   EvidenceLimits.require(
                       given,
                       EvidenceCheck.report(given, pin, document, Optional.of(signature)),
-                      read));
+                      read.content()));
       return report(
           ExitCode.DONE,
           "good " + found.findings().request().alg() + " signature",
@@ -214,7 +215,7 @@ public final class VerifyCommand implements Callable<Integer> {
     } else {
       Console.print(
           Requests.printable(file.replace('/', '\u2215')).replace('\u2215', '/') + ": " + sentence);
-      found.map(EvidenceFiles::lines).orElse(List.of()).forEach(line -> Console.print("  " + line));
+      found.map(EvidenceText::lines).orElse(List.of()).forEach(line -> Console.print("  " + line));
     }
     return exit.code();
   }

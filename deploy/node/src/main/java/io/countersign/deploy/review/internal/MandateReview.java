@@ -82,6 +82,7 @@ public final class MandateReview {
         title,
         List.of(),
         List.copyOf(body),
+        List.of(new Review.Item("text", "", String.join("\n", body))),
         cut || shown < warnings.size(),
         List.copyOf(warnings.subList(0, shown)));
   }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.protocol.evidence.ContentKind;
@@ -20,6 +21,7 @@ import java.util.List;
  * @param title what the document is, in one line that holds no free text of the document
  * @param changes the changes to the ring, if it makes any
  * @param body its fields or text
+ * @param items the same, not folded, for a front end that lays them out itself
  * @param cut true if a full review shows more
  */
 public record Review(
@@ -27,8 +29,18 @@ public record Review(
     String title,
     List<Change> changes,
     List<String> body,
+    @JsonIgnore List<Item> items,
     boolean cut,
     List<String> warnings) {
+  /**
+   * A part of the body.
+   *
+   * @param type {@code field}, {@code note} for a sentence about the document, or {@code text} for
+   *     lines of it
+   * @param label empty except for a field
+   */
+  public record Item(String type, String label, String text) {}
+
   /** Begins every line that holds text of the document. None of the sheet's own lines does. */
   private static final String MARGIN = "  | ";
 
@@ -70,12 +82,12 @@ public record Review(
 
   /** Stands for a document that this machine cannot show. */
   public static Review unseen(String why) {
-    return new Review("unseen", why, List.of(), List.of(), false, List.of());
+    return new Review("unseen", why, List.of(), List.of(), List.of(), false, List.of());
   }
 
   /** Returns a copy whose title ends with something that this machine has checked. */
   public Review noting(String fact) {
-    return new Review(kind, title + "; " + fact, changes, body, cut, warnings);
+    return new Review(kind, title + "; " + fact, changes, body, items, cut, warnings);
   }
 
   /** Returns the review as lines of text, without the warnings. */

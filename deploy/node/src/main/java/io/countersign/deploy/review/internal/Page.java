@@ -21,6 +21,7 @@ final class Page {
 
   private final boolean full;
   private final List<String> body = new ArrayList<>();
+  private final List<Review.Item> items = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
   private boolean cut;
 
@@ -35,7 +36,12 @@ final class Page {
   void field(String label, Object value) {
     String text = label + ": " + value;
     cut |= !full && text.codePointCount(0, text.length()) > MOST_CHARS;
-    fold(SafeText.line(text, full ? Integer.MAX_VALUE : MOST_CHARS), "    ", MOST_LINES);
+    int most = full ? Integer.MAX_VALUE : MOST_CHARS;
+    if (full || body.size() < MOST_LINES) {
+      items.add(
+          new Review.Item("field", SafeText.line(label, most), SafeText.line(value.toString(), most)));
+    }
+    fold(SafeText.line(text, most), "    ", MOST_LINES);
   }
 
   /** Adds one field for each value, or for the first few. */
@@ -50,15 +56,26 @@ final class Page {
 
   void text(String text) {
     int most = body.size() + MOST_TEXT_LINES;
+    List<String> shown = new ArrayList<>();
     text.replace("\r\n", "\n")
         .replace("\t", "    ")
         .replace("\r", "<U+000D>")
         .lines()
-        .forEach(line -> fold(SafeText.line(line), "", most));
+        .map(SafeText::line)
+        .forEach(
+            line -> {
+              int from = body.size();
+              fold(line, "", most);
+              if (body.size() > from) {
+                shown.add(String.join("", body.subList(from, body.size())));
+              }
+            });
+    items.add(new Review.Item("text", "", String.join("\n", shown)));
   }
 
   /** Adds a sentence that holds no free text of the document. */
   void note(String sentence) {
+    items.add(new Review.Item("note", "", SafeText.line(sentence)));
     body.addAll(rows(SafeText.line(sentence), "    "));
   }
 
@@ -71,7 +88,7 @@ final class Page {
   }
 
   Review finish(String kind, String title, List<Change> changes) {
-    return new Review(kind, title, changes, List.copyOf(body), cut, List.copyOf(warnings));
+    return new Review(kind, title, changes, List.copyOf(body), List.copyOf(items), cut, List.copyOf(warnings));
   }
 
   private void fold(String line, String indent, int most) {

@@ -95,7 +95,7 @@ public final class CrlReview {
               shown.kind(),
               title,
               List.of(),
-              shown.body(),
+              shown.body(), shown.items(),
               shown.cut() || review.cut,
               shown.warnings()));
     } catch (RuntimeException | StackOverflowError e) {

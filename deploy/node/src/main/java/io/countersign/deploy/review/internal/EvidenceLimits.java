@@ -1,6 +1,7 @@
-package io.countersign.deploy.cli.internal.file;
+package io.countersign.deploy.review.internal;
 
-import io.countersign.deploy.client.Document;
+import java.util.Optional;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -16,16 +17,17 @@ public final class EvidenceLimits {
    * Applies the limits that need no clock. A document over 1 MiB is not kept, and so not checked.
    *
    * @param found the result of verifying the file for this document
+   * @param content the document, if it was kept
    * @return {@code found}
    * @throws io.countersign.protocol.evidence.EvidenceException {@code content:limit}
    */
-  public static EvidenceReport require(EvidenceFile file, EvidenceReport found, Document document) {
+  public static EvidenceReport require(EvidenceFile file, EvidenceReport found, Optional<Octets> content) {
     SigningRequest request = found.findings().request();
-    if (!request.purpose().equals(Purposes.DOCUMENT) && document.content().isPresent()) {
+    if (!request.purpose().equals(Purposes.DOCUMENT) && content.isPresent()) {
       Ring ring = Ring.pinned(file.records().get(0), found.findings().genesis());
       file.records().stream().skip(1).forEach(record -> ring.take(ring.next(record)));
       LimitRule.requireTimeless(
-          ring, ring.key(request.key()).orElseThrow(), request.purpose(), document.content().get());
+          ring, ring.key(request.key()).orElseThrow(), request.purpose(), content.get());
     }
     return found;
   }

@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.file;
+package io.countersign.deploy.review.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.offline.EvidenceReport;

@@ -1,0 +1,74 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.EvidenceReport;
+import io.countersign.protocol.offline.Findings;
+import io.countersign.protocol.offline.Subject;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The text form of verified evidence. */
+public final class EvidenceText {
+  private EvidenceText() {}
+
+  /** Describes who requested, who approved, which devices signed, and when. */
+  public static List<String> lines(EvidenceReport report) {
+    Findings found = report.findings();
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "asked for by %s, as '%s': request %s"
+            .formatted(found.request().requester(), found.request().name(), found.requestId()));
+    report.cover().map(EvidenceFiles::line).ifPresent(lines::add);
+    for (Findings.Device device : found.devices()) {
+      lines.add(line(device.name(), report.approversOf(device)));
+    }
+    lines.add(
+        "%s, released %s by the clock of %s"
+            .formatted(
+                found.mode().equals("serial") ? "one after another" : "in parallel",
+                found.at(),
+                found.coordinator()));
+    lines.add(
+        "key %s of ring %s, configuration record %d; record 0 is %s"
+            .formatted(found.request().key(), found.ring(), found.ringRecord(), found.genesis()));
+    return lines;
+  }
+
+  private static String line(EvidenceReport.Cover cover) {
+    return cover.kind().equals(Grant.PURPOSE)
+        ? "signature %d of %d under grant %s, valid %s to %s; the approvers approved the grant and did not see this document"
+            .formatted(
+                cover.number(),
+                cover.count(),
+                cover.request(),
+                Instant.ofEpochSecond(cover.notBefore()),
+                Instant.ofEpochSecond(cover.notAfter()))
+        : "entry %d of %d in batch %s; the approvers approved the whole list"
+            .formatted(cover.number(), cover.count(), cover.request());
+  }
+
+  private static String line(String device, List<EvidenceReport.Approver> approvers) {
+    String served = approvers.isEmpty() ? device : approvers.get(0).device();
+    return "signed by %s, approved %s by %s"
+        .formatted(
+            device,
+            served.equals(device) ? "there" : "as a local change at " + served,
+            approvers.stream().map(EvidenceFiles::label).collect(Collectors.joining(", ")));
+  }
+
+  private static String label(EvidenceReport.Approver one) {
+    return one.via()
+        .map(via -> via.text() + " (" + via.kind() + ")")
+        .orElse(one.name() + " (" + one.kind().label() + ")");
+  }
+}
