@@ -8,6 +8,7 @@ import io.countersign.deploy.cli.internal.ca.CaCommands;
 import io.countersign.deploy.cli.internal.card.CardCommands;
 import io.countersign.deploy.cli.internal.ceremony.CeremonyCommands;
 import io.countersign.deploy.cli.internal.ceremony.JoinCommand;
+import io.countersign.deploy.cli.internal.console.ConsoleCommand;
 import io.countersign.deploy.cli.internal.demo.DemoCommand;
 import io.countersign.deploy.cli.internal.grant.GrantCommand;
 import io.countersign.deploy.cli.internal.help.CompletionCommand;
@@ -94,6 +95,7 @@ public final class CountersignCommand implements Runnable {
               "Approve",
               List.of(
                   InboxCommand.class,
+                  ConsoleCommand.class,
                   ApproveCommand.class,
                   UnlockCommand.class,
                   CardCommands.class,

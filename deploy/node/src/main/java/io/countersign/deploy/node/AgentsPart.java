@@ -11,6 +11,7 @@ import io.countersign.agent.Card;
 import io.countersign.agent.HostedAgent;
 import io.countersign.agent.PinFile;
 import io.countersign.agent.internal.CardLocation;
+import io.countersign.agent.internal.console.ConsoleHistory;
 import io.countersign.agent.internal.delegation.DeskHistory;
 import io.countersign.agent.internal.held.HeldHistory;
 import io.countersign.deploy.config.NodeConfig;
@@ -46,6 +47,7 @@ final class AgentsPart implements NodePart {
   private final ApprovalHistory history;
   private final Clock clock;
   private Optional<HeldKeysPart> heldKeys = Optional.empty();
+  private Optional<ConsolePart> console = Optional.empty();
 
   private AgentsPart(
       String name,
@@ -95,7 +97,8 @@ final class AgentsPart implements NodePart {
     ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock);
     HeldHistory held = new HeldHistory();
     DeskHistory desk = new DeskHistory();
-    LogMemory memory = history.and(held).and(desk);
+    ConsoleHistory accounts = new ConsoleHistory();
+    LogMemory memory = history.and(held).and(desk).and(accounts);
     RecordMark records = new RecordMark();
     NodeLog log =
         NodeLog.open(
@@ -116,12 +119,17 @@ final class AgentsPart implements NodePart {
               new HeldKeysPart(
                   config.node(), agents.heldKeys().get(), keys, log, held, desk, clock));
     }
+    if (agents.console().isPresent()) {
+      part.console =
+          Optional.of(new ConsolePart(config, agents.console().get(), keys, log, accounts, clock));
+    }
     return part;
   }
 
   @Override
   public void ended() {
     heldKeys.ifPresent(HeldKeysPart::close);
+    console.ifPresent(ConsolePart::close);
   }
 
   private static ApproverCard unlock(NodeConfig.CardFiles files) {

@@ -25,21 +25,14 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /** The held-key service of an agents' node, with its listener. */
 final class HeldKeysPart implements AutoCloseable {
-  private static final long SWEEP_SECONDS = 2;
-
   private final HeldKeyService service;
   private final DelegationDesk desk;
   private final NodeListener listener;
-  private final ScheduledExecutorService sweeper =
-      Executors.newSingleThreadScheduledExecutor(HeldKeysPart::daemon);
+  private final Sweeper sweeper;
 
   /**
    * @throws IOException if libcrypto is missing or the address cannot be bound
@@ -93,8 +86,7 @@ final class HeldKeysPart implements AutoCloseable {
               .formatted(at, e.getMessage()),
           e);
     }
-    Future<?> unused =
-        sweeper.scheduleWithFixedDelay(this::sweep, 0, SWEEP_SECONDS, TimeUnit.SECONDS);
+    sweeper = new Sweeper("held-keys", this::sweep);
   }
 
   private record DeskHost(HeldKeyService service, Clock clock) implements DelegationDesk.Host {
@@ -115,12 +107,6 @@ final class HeldKeysPart implements AutoCloseable {
     }
   }
 
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "held-keys");
-    thread.setDaemon(true);
-    return thread;
-  }
-
   private void sweep() {
     try {
       service.sweep();
@@ -134,6 +120,6 @@ final class HeldKeysPart implements AutoCloseable {
   @Override
   public void close() {
     listener.close();
-    sweeper.shutdown();
+    sweeper.close();
   }
 }

@@ -95,7 +95,8 @@ public final class CrlReview {
               shown.kind(),
               title,
               List.of(),
-              shown.body(), shown.items(),
+              shown.body(),
+              shown.items(),
               shown.cut() || review.cut,
               shown.warnings()));
     } catch (RuntimeException | StackOverflowError e) {

@@ -1,13 +1,13 @@
 package io.countersign.deploy.review.internal;
 
-import java.util.Optional;
-import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Optional;
 
 /** Checks a document against the limits that its key had, which needs more than its digest. */
 public final class EvidenceLimits {
@@ -21,7 +21,8 @@ public final class EvidenceLimits {
    * @return {@code found}
    * @throws io.countersign.protocol.evidence.EvidenceException {@code content:limit}
    */
-  public static EvidenceReport require(EvidenceFile file, EvidenceReport found, Optional<Octets> content) {
+  public static EvidenceReport require(
+      EvidenceFile file, EvidenceReport found, Optional<Octets> content) {
     SigningRequest request = found.findings().request();
     if (!request.purpose().equals(Purposes.DOCUMENT) && content.isPresent()) {
       Ring ring = Ring.pinned(file.records().get(0), found.findings().genesis());

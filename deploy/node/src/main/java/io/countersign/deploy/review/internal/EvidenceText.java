@@ -1,20 +1,11 @@
 package io.countersign.deploy.review.internal;
 
-import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.internal.Grant;
-import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
-import io.countersign.protocol.offline.Subject;
-import io.countersign.protocol.thresholdrsa.CheckFailed;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The text form of verified evidence. */
@@ -28,7 +19,7 @@ public final class EvidenceText {
     lines.add(
         "asked for by %s, as '%s': request %s"
             .formatted(found.request().requester(), found.request().name(), found.requestId()));
-    report.cover().map(EvidenceFiles::line).ifPresent(lines::add);
+    report.cover().map(EvidenceText::line).ifPresent(lines::add);
     for (Findings.Device device : found.devices()) {
       lines.add(line(device.name(), report.approversOf(device)));
     }
@@ -63,7 +54,7 @@ public final class EvidenceText {
         .formatted(
             device,
             served.equals(device) ? "there" : "as a local change at " + served,
-            approvers.stream().map(EvidenceFiles::label).collect(Collectors.joining(", ")));
+            approvers.stream().map(EvidenceText::label).collect(Collectors.joining(", ")));
   }
 
   private static String label(EvidenceReport.Approver one) {

@@ -39,7 +39,8 @@ final class Page {
     int most = full ? Integer.MAX_VALUE : MOST_CHARS;
     if (full || body.size() < MOST_LINES) {
       items.add(
-          new Review.Item("field", SafeText.line(label, most), SafeText.line(value.toString(), most)));
+          new Review.Item(
+              "field", SafeText.line(label, most), SafeText.line(value.toString(), most)));
     }
     fold(SafeText.line(text, most), "    ", MOST_LINES);
   }
@@ -88,7 +89,8 @@ final class Page {
   }
 
   Review finish(String kind, String title, List<Change> changes) {
-    return new Review(kind, title, changes, List.copyOf(body), List.copyOf(items), cut, List.copyOf(warnings));
+    return new Review(
+        kind, title, changes, List.copyOf(body), List.copyOf(items), cut, List.copyOf(warnings));
   }
 
   private void fold(String line, String indent, int most) {

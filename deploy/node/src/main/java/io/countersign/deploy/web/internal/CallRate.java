@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Limits the calls of each address per second. Thread-safe. */
-final class CallRate {
+public final class CallRate {
   static final int PER_SECOND = 100;
 
   private final int perSecond;
@@ -18,12 +18,12 @@ final class CallRate {
     this(PER_SECOND, clock);
   }
 
-  CallRate(int perSecond, Clock clock) {
+  public CallRate(int perSecond, Clock clock) {
     this.perSecond = perSecond;
     this.clock = clock;
   }
 
-  synchronized boolean admits(InetAddress caller) {
+  public synchronized boolean admits(InetAddress caller) {
     long now = clock.instant().getEpochSecond();
     if (now != second) {
       second = now;

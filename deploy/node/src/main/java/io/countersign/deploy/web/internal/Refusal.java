@@ -1,5 +1,8 @@
 package io.countersign.deploy.web.internal;
 
+import akka.http.javadsl.model.StatusCode;
+import akka.http.javadsl.model.StatusCodes;
+
 /** Ends a call to a {@link WebServer} with a problem document. The caller sees the message. */
 public final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -17,7 +20,20 @@ public final class Refusal extends RuntimeException {
     return new Refusal(404, "not-found", detail);
   }
 
-  Reply reply() {
+  public static Refusal tooManyCalls() {
+    return new Refusal(429, "too-many-calls", "too many calls: try again in a second");
+  }
+
+  public static Refusal stopping() {
+    return new Refusal(503, "busy", "the server is stopping: try again");
+  }
+
+  /** Returns true if the number is a registered status of an error. */
+  public static boolean isStatus(int status) {
+    return StatusCodes.lookup(status).filter(StatusCode::isFailure).isPresent();
+  }
+
+  public Reply reply() {
     return Reply.problem(status, code, String.valueOf(getMessage()));
   }
 }

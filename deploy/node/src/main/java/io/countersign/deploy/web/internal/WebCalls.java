@@ -52,9 +52,7 @@ final class WebCalls {
   CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller, URI origin) {
     Exchange exchange = new Exchange(request, caller);
     if (!rate.admits(caller) || !running.take(caller)) {
-      return CompletableFuture.completedFuture(
-          exchange.respond(
-              Reply.problem(429, "too-many-calls", "too many calls: try again in a second")));
+      return CompletableFuture.completedFuture(exchange.respond(Refusal.tooManyCalls().reply()));
     }
     return CompletableFuture.supplyAsync(
         () -> {
@@ -90,7 +88,7 @@ final class WebCalls {
         return Reply.problem(400, e.check(), String.valueOf(e.getMessage()));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        return Reply.problem(503, "busy", "the server is stopping: try again");
+        return Refusal.stopping().reply();
       } catch (IOException | RuntimeException e) {
         LoggerFactory.getLogger(WebServer.class).error("a call failed", e);
         return Reply.problem(500, "internal", "the call failed: see the server's output");

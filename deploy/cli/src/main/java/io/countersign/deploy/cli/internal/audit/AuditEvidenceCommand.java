@@ -1,18 +1,18 @@
 package io.countersign.deploy.cli.internal.audit;
 
-import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.review.internal.EvidenceText;
+import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;

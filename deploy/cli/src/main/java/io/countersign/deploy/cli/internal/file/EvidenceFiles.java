@@ -5,21 +5,15 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.offline.EvidenceFile;
-import io.countersign.protocol.offline.EvidenceReport;
-import io.countersign.protocol.offline.Findings;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Reads and checks evidence files and bundles, and maps failed checks to exit codes. */
 public final class EvidenceFiles {

@@ -1,16 +1,12 @@
 package io.countersign.deploy.cli.internal.history;
 
-import io.countersign.deploy.review.internal.History;
-import io.countersign.deploy.review.internal.History.Entry;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.inbox.ApproverOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.review.internal.Change;
-import io.countersign.deploy.review.internal.ConfigurationDiff;
-import io.countersign.protocol.evidence.Configuration;
+import io.countersign.deploy.review.internal.History;
+import io.countersign.deploy.review.internal.History.Entry;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

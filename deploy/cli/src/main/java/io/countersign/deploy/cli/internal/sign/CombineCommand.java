@@ -1,16 +1,16 @@
 package io.countersign.deploy.cli.internal.sign;
 
-import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.RingPin;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Document;
+import io.countersign.deploy.review.internal.EvidenceText;
+import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;

@@ -1,14 +1,11 @@
 package io.countersign.deploy.cli.internal.sign;
 
-import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.review.internal.EvidenceLimits;
-import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.deploy.cli.internal.file.InputFile;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.file.SignatureInput;
@@ -18,6 +15,9 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.Requests;
+import io.countersign.deploy.review.internal.EvidenceLimits;
+import io.countersign.deploy.review.internal.EvidenceText;
+import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;

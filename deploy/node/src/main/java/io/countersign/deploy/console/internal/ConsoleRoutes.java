@@ -1,0 +1,62 @@
+package io.countersign.deploy.console.internal;
+
+import io.countersign.deploy.web.internal.StaticFiles;
+import io.countersign.deploy.web.internal.WebRoute;
+import io.countersign.protocol.evidence.Json;
+import java.util.List;
+
+/** The routes of the console; see {@code docs/reference/api.md}. */
+final class ConsoleRoutes {
+  static final String HELLO = "/api/hello";
+  static final String STORE = "/api/store";
+  static final String HOST = "/api/host/";
+  static final String DESK = "/api/desk/";
+  static final String RECORDS = "/api/records";
+
+  /** The header that carries the token of a sign-in. */
+  static final String SESSION = "Countersign-Session";
+
+  static final int SMALL_BYTES = 1024;
+
+  /** The key store's limit, with room for the seal. */
+  private static final int STORE_BYTES = 132 * 1024;
+
+  /** The coordinator's limit for a body. */
+  private static final int HOST_BYTES = 2 * 1024 * 1024;
+
+  /** A call to a desk can carry a document of 1 MiB. */
+  private static final int DESK_BYTES = 3 * 1024 * 1024;
+
+  private static final String FILES = "/io/countersign/agent/console/";
+
+  private ConsoleRoutes() {}
+
+  /** The routes whose answers come from the node, wherever the page is served. */
+  record Backend(
+      WebRoute.Handler hello,
+      WebRoute.Handler store,
+      WebRoute.Handler host,
+      WebRoute.Handler desk) {}
+
+  static List<WebRoute> of(Backend node, Rendering rendering) {
+    return List.of(
+        WebRoute.get(HELLO, node.hello()),
+        WebRoute.post(STORE, STORE_BYTES, node.store()),
+        WebRoute.post(HOST, HOST_BYTES, node.host()),
+        WebRoute.post(DESK, DESK_BYTES, node.desk()),
+        WebRoute.post("/api/review", rendering.maxBytes(), rendering::review),
+        WebRoute.post("/api/evidence", rendering.maxBytes(), rendering::evidence),
+        WebRoute.post("/api/history", SMALL_BYTES, rendering::history),
+        StaticFiles.route(FILES));
+  }
+
+  /** The body of a call to {@link #RECORDS}. */
+  record From(long from) {
+    static From of(byte[] json) {
+      return Json.read("call", json, From.class);
+    }
+  }
+
+  /** Consecutive records; none if there are no more. */
+  record Records(List<String> records) {}
+}

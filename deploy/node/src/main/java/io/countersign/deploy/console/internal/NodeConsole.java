@@ -1,0 +1,217 @@
+package io.countersign.deploy.console.internal;
+
+import io.countersign.agent.internal.console.ConsoleFolder;
+import io.countersign.agent.internal.console.ConsoleHistory;
+import io.countersign.agent.internal.console.KeyStoreService;
+import io.countersign.agent.internal.console.StoreAnswer;
+import io.countersign.deploy.config.ClientConfig;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.web.internal.CallRate;
+import io.countersign.deploy.web.internal.Refusal;
+import io.countersign.deploy.web.internal.Reply;
+import io.countersign.deploy.web.internal.WebCertificate;
+import io.countersign.deploy.web.internal.WebRoute;
+import io.countersign.deploy.web.internal.WebServer;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.sealed.Answer;
+import io.countersign.protocol.internal.sealed.Call;
+import io.countersign.protocol.internal.sealed.SealedException;
+import io.countersign.protocol.internal.sealed.SealedRecipient;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The console of an agents' node: its key store, and the web server in front of it. */
+public final class NodeConsole implements AutoCloseable {
+  /** A node's heap is small, so larger CRLs and evidence need {@link LocalConsole}. */
+  private static final int MAX_BYTES = 4 * 1024 * 1024;
+
+  private static final int RECORD_CHARS = 1024 * 1024;
+
+  /** Keeps one address from filling the memory of sealed calls. */
+  private static final int STORE_CALLS_PER_SECOND = 40;
+
+  private final String node;
+  private final NodeKeys keys;
+  private final NodeRelays relays;
+  private final SealedRecipient recipient;
+  private final KeyStoreService store;
+  private final CallRate storeRate;
+  private final WebServer server;
+
+  /**
+   * Starts listening.
+   *
+   * @param history already filled from the log
+   * @throws IOException if the certificate cannot be used or the address cannot be bound
+   */
+  public NodeConsole(
+      NodeConfig config,
+      NodeConfig.Console console,
+      NodeKeys keys,
+      NodeLog log,
+      ConsoleHistory history,
+      Clock clock)
+      throws IOException {
+    Ring ring = keys.ring();
+    this.node = config.node();
+    this.keys = keys;
+    this.relays = new NodeRelays(ring, keys.tls(), console.api(), clock);
+    this.recipient = new SealedRecipient(ring.genesis().hex(), node, keys.agreement(), clock);
+    this.storeRate = new CallRate(STORE_CALLS_PER_SECOND, clock);
+    Files.createDirectories(console.folder(), DurableFiles.PRIVATE_DIRECTORY);
+    this.store =
+        new KeyStoreService(
+            new KeyStoreService.Parts(
+                node,
+                ring,
+                keys.agreement(),
+                new ConsoleFolder(console.folder()),
+                log,
+                history,
+                clock,
+                console.url().toString(),
+                new StoreHost()));
+    this.server =
+        WebServer.https(
+            new InetSocketAddress(console.listen().host(), console.listen().port()),
+            console.url(),
+            certificate(config, console, clock),
+            routes(),
+            clock);
+  }
+
+  private static WebCertificate certificate(
+      NodeConfig config, NodeConfig.Console console, Clock clock) throws IOException {
+    if (console.tls().isPresent()) {
+      NodeConfig.PemFiles files = console.tls().get();
+      return WebCertificate.of(files.certificate(), files.key(), clock);
+    }
+    return WebCertificate.generated(
+        console.folder(), console.url().getHost(), config.tls().passphraseFile(), clock);
+  }
+
+  private List<WebRoute> routes() {
+    var backend =
+        new ConsoleRoutes.Backend(
+            call -> Reply.json(hello()), this::store, relays::host, relays::desk);
+    var verified = new VerifiedRecords(keys.ring().genesis(), this::records);
+    List<WebRoute> routes =
+        new ArrayList<>(ConsoleRoutes.of(backend, new Rendering(verified, MAX_BYTES)));
+    routes.add(
+        WebRoute.post(
+            ConsoleRoutes.RECORDS,
+            ConsoleRoutes.SMALL_BYTES,
+            call -> {
+              long from = ConsoleRoutes.From.of(call.body().read()).from();
+              return Reply.json(new ConsoleRoutes.Records(records(Math.max(0, from), call)));
+            }));
+    return routes;
+  }
+
+  private Hello hello() {
+    Ring ring = keys.ring();
+    return new Hello(
+        ring.genesis().hex(),
+        ring.name(),
+        node,
+        ring.party(node).orElseThrow().agreement().hex(),
+        store.hasPasskeys(),
+        false,
+        relays.coordinators().stream().map(ClientConfig.Coordinator::name).toList());
+  }
+
+  private Reply store(WebRoute.Call call) throws InterruptedException {
+    if (!storeRate.admits(call.caller())) {
+      throw Refusal.tooManyCalls();
+    }
+    byte[] sealed = call.body().read();
+    try {
+      return Reply.ok(
+          Reply.BYTES,
+          recipient
+              .serve(
+                  sealed,
+                  (opened, session) -> CompletableFuture.completedFuture(answer(opened, call)))
+              .toCompletableFuture()
+              .join());
+    } catch (SealedException e) {
+      int status = e.check().equals(SealedException.BUSY) ? 503 : 400;
+      throw new Refusal(status, e.check(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Answer answer(Call opened, WebRoute.Call outer) {
+    StoreAnswer answer =
+        store.call(opened.target(), opened.body().toByteArray(), outer.caller().getHostAddress());
+    return new Answer(answer.status(), answer.contentType(), answer.body());
+  }
+
+  private List<String> records(long from, WebRoute.Call caller) {
+    if (!caller.header().apply(ConsoleRoutes.SESSION).map(store::isSignedIn).orElse(false)) {
+      throw new Refusal(401, "session", "your session has ended: sign in again");
+    }
+    List<String> texts = new ArrayList<>();
+    long chars = 0;
+    for (long next = from; next <= keys.ring().sequence() && chars < RECORD_CHARS; next++) {
+      String text = record(next);
+      texts.add(text);
+      chars += text.length();
+    }
+    return texts;
+  }
+
+  private String record(long sequence) {
+    try {
+      return keys.records()
+          .text(sequence)
+          .orElseThrow(() -> new NoSuchFileException(keys.records().file(sequence).toString()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private final class StoreHost implements KeyStoreService.Host {
+    @Override
+    public String record(long sequence) {
+      return NodeConsole.this.record(sequence);
+    }
+
+    @Override
+    public StoreAnswer overview(String target) {
+      try {
+        return new StoreAnswer(200, Reply.JSON, Octets.of(relays.overview(target)));
+      } catch (Refusal e) {
+        return answerOf(e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return answerOf(Refusal.stopping());
+      }
+    }
+
+    private static StoreAnswer answerOf(Refusal refusal) {
+      Reply reply = refusal.reply();
+      return new StoreAnswer(reply.status(), reply.type(), reply.body());
+    }
+  }
+
+  /** Erases the keys that the record no longer lists. Call it every few seconds. */
+  public void sweep() {
+    store.sweep();
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}

@@ -1,0 +1,117 @@
+package io.countersign.deploy.console.internal;
+
+import io.countersign.deploy.config.ClientConfig;
+import io.countersign.deploy.tls.CardTls;
+import io.countersign.deploy.tls.PeerPolicy;
+import io.countersign.deploy.tls.RingTls;
+import io.countersign.deploy.tls.TlsKeys;
+import io.countersign.deploy.web.internal.Refusal;
+import io.countersign.deploy.web.internal.Reply;
+import io.countersign.deploy.web.internal.WebRoute;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+
+/**
+ * A node's calls to coordinators and desks for its pages. A page names a party; its address comes
+ * from node.conf or the record, and its key from the record. Thread-safe.
+ */
+final class NodeRelays {
+  private static final Pattern DESK = Pattern.compile("([a-z0-9-]+)(/v1/delegation/[a-z]{1,20})");
+
+  private final Ring ring;
+  private final TlsKeys own;
+  private final List<ClientConfig.Coordinator> api;
+  private final Clock clock;
+
+  /** They are dropped with each record, which may move a party or change its key. */
+  private final Map<String, Upstream> connections = new HashMap<>();
+
+  private long sequence;
+
+  NodeRelays(Ring ring, TlsKeys own, List<ClientConfig.Coordinator> api, Clock clock) {
+    this.ring = ring;
+    this.own = own;
+    this.api = api;
+    this.clock = clock;
+  }
+
+  /** Returns the configured coordinators that the record lists and has not revoked. */
+  List<ClientConfig.Coordinator> coordinators() {
+    List<String> listed = ring.inForce(Role.COORDINATOR).stream().map(Ring.Party::name).toList();
+    return api.stream().filter(one -> listed.contains(one.name())).toList();
+  }
+
+  /** Relays a sealed call, without this node's certificate. */
+  Reply host(WebRoute.Call call) throws InterruptedException {
+    String name = call.rest();
+    ClientConfig.Coordinator to =
+        coordinators().stream()
+            .filter(one -> one.name().equals(name))
+            .findFirst()
+            .orElseThrow(NodeRelays::noCoordinator);
+    return upstream("host", name, to.api().toString(), () -> CardTls.pinnedBy(ring, name, clock))
+        .relay("/v1/sealed", Reply.BYTES, call);
+  }
+
+  Reply desk(WebRoute.Call call) throws InterruptedException {
+    Matcher path = DESK.matcher(call.rest());
+    String name = path.matches() ? path.group(1) : "";
+    Ring.Party node =
+        ring.party(name).filter(one -> !one.revoked()).orElseThrow(NodeRelays::noDesk);
+    String address = ring.policy().delegations().address(name).orElseThrow(NodeRelays::noDesk);
+    Octets key = Octets.of(node.tls().getPublicKey().getEncoded()).sha256();
+    return upstream("desk", name, address, () -> CardTls.pinnedTo(key, name, node.identity()))
+        .relay(path.group(2), Reply.JSON, call);
+  }
+
+  /**
+   * Calls the coordinators as this node, until one serves.
+   *
+   * @throws Refusal of the first that serves, or else of the last
+   */
+  byte[] overview(String target) throws InterruptedException {
+    Refusal last = noCoordinator();
+    for (ClientConfig.Coordinator one : coordinators()) {
+      Supplier<SSLContext> tls =
+          () -> new RingTls(own, ring, PeerPolicy.apiOf(one.name()), clock).context();
+      try {
+        return upstream("overview", one.name(), one.api().toString(), tls).get(target);
+      } catch (Refusal e) {
+        if (e.reply().status() < 500) {
+          throw e;
+        }
+        last = e;
+      }
+    }
+    throw last;
+  }
+
+  private synchronized Upstream upstream(
+      String use, String name, String address, Supplier<SSLContext> tls) {
+    if (sequence != ring.sequence()) {
+      sequence = ring.sequence();
+      connections.clear();
+    }
+    return connections.computeIfAbsent(
+        use + " " + name, unused -> new Upstream(name, address, tls.get()));
+  }
+
+  private static Refusal noCoordinator() {
+    return Refusal.notFound(
+        "this node knows no such coordinator: its operator runs 'countersign node configure"
+            + " --console-api'");
+  }
+
+  private static Refusal noDesk() {
+    return Refusal.notFound("the ring's record names no such delegation desk");
+  }
+}

@@ -1,0 +1,165 @@
+package io.countersign.deploy.console.internal;
+
+import io.countersign.deploy.review.internal.Change;
+import io.countersign.deploy.review.internal.CrlReview;
+import io.countersign.deploy.review.internal.EvidenceLimits;
+import io.countersign.deploy.review.internal.EvidenceText;
+import io.countersign.deploy.review.internal.EvidenceView;
+import io.countersign.deploy.review.internal.History;
+import io.countersign.deploy.review.internal.MandateReview;
+import io.countersign.deploy.review.internal.Review;
+import io.countersign.deploy.web.internal.Reply;
+import io.countersign.deploy.web.internal.WebRoute;
+import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.EvidenceReport;
+import io.countersign.protocol.offline.Subject;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Describes documents, records and evidence to a signed-in page, with the code that the terminal
+ * uses. The caller is checked before a body is read.
+ *
+ * @param maxBytes the limit of a body
+ */
+record Rendering(VerifiedRecords records, int maxBytes) {
+  private static final long RECORDS = 50;
+  private static final long MOST_RECORDS = 200;
+
+  private record Sheet(
+      String kind,
+      String title,
+      List<Change> changes,
+      List<Review.Item> items,
+      boolean cut,
+      List<String> warnings) {}
+
+  private record Listing(String ring, long current, List<History.Entry> records) {}
+
+  private record Good(
+      boolean good,
+      String digest,
+      long size,
+      boolean documentChecked,
+      List<String> lines,
+      EvidenceView evidence) {}
+
+  private record Bad(boolean good, String check, String detail) {}
+
+  Reply review(WebRoute.Call call) throws IOException, InterruptedException {
+    Ring ring = records.ring(call);
+    Review shown = review(ring, Posted.of(call.body().read()));
+    return Reply.json(
+        new Sheet(
+            shown.kind(),
+            shown.title(),
+            shown.changes(),
+            shown.items(),
+            shown.cut(),
+            shown.warnings()));
+  }
+
+  private static Review review(Ring ring, Posted posted) {
+    SignedRequest signed = SignedRequest.verified(posted.text("request"), ring);
+    SigningRequest request = signed.request();
+    Octets content = posted.bytes("content");
+    signed.requireContent(content.toByteArray());
+    boolean full = posted.flag("full");
+    if (Mandate.isMandate(request)) {
+      Mandate mandate = Mandate.of(signed, content);
+      return posted
+          .count("entry")
+          .map(slot -> entry(ring, mandate, slot, full))
+          .orElseGet(() -> MandateReview.of(ring, mandate, Set.of(), full));
+    }
+    return request.purpose().equals(ContentKind.CRL.purpose())
+        ? CrlReview.of(ring, request, content, posted.optionalBytes("previous"), full)
+        : Review.of(ring, request, content, full);
+  }
+
+  private static Review entry(Ring ring, Mandate mandate, long slot, boolean full) {
+    if (!(mandate.terms() instanceof Batch batch) || slot >= batch.entries().size()) {
+      throw Posted.malformed("entry", "a place in the batch, from 0");
+    }
+    return batch
+        .entries()
+        .get((int) slot)
+        .enclosed()
+        .map(bytes -> Review.of(ring, mandate.entries().get((int) slot), bytes, full))
+        .orElseGet(() -> Review.unseen("not seen: the batch gives only its name and digest"));
+  }
+
+  Reply history(WebRoute.Call call) throws IOException, InterruptedException {
+    String ring = records.ring(call).name();
+    List<History.Entry> all = records.entries(call);
+    Posted posted = Posted.of(call.body().read());
+    int end = (int) Math.min(all.size(), posted.count("before").orElse(Long.MAX_VALUE));
+    long limit = Math.min(MOST_RECORDS, posted.count("limit").orElse(RECORDS));
+    List<History.Entry> part = new ArrayList<>(all.subList((int) Math.max(0, end - limit), end));
+    Collections.reverse(part);
+    return Reply.json(new Listing(ring, all.size() - 1L, part));
+  }
+
+  Reply evidence(WebRoute.Call call) throws IOException, InterruptedException {
+    Octets pin = records.ring(call).genesis();
+    Posted posted = Posted.of(call.body().read());
+    String text = posted.text("evidence").replaceFirst("^\uFEFF", "").strip() + "\n";
+    Optional<Posted> document = posted.part("document");
+    Optional<Octets> signature = posted.optionalBytes("signature");
+    try {
+      EvidenceFile file = EvidenceFile.parse(text.getBytes(StandardCharsets.UTF_8));
+      EvidenceReport report = EvidenceCheck.report(file, pin);
+      SigningRequest asked = report.findings().request();
+      if (document.isPresent() || signature.isPresent()) {
+        Subject subject =
+            document
+                .map(Rendering::subject)
+                .orElseGet(() -> new Subject(asked.size(), algorithm -> asked.dochash()));
+        report = EvidenceCheck.report(file, pin, subject, signature);
+        EvidenceLimits.require(file, report, document.flatMap(one -> one.optionalBytes("content")));
+      }
+      return Reply.json(
+          new Good(
+              true,
+              asked.digest(),
+              asked.size(),
+              document.isPresent(),
+              EvidenceText.lines(report),
+              EvidenceView.of(report)));
+    } catch (EvidenceException e) {
+      return Reply.json(new Bad(false, e.check(), String.valueOf(e.getMessage())));
+    } catch (CheckFailed e) {
+      return Reply.json(new Bad(false, e.check(), String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static Subject subject(Posted document) {
+    long size = document.count("size").orElseThrow(() -> Posted.malformed("size", "given"));
+    Posted digests = new Posted(document.object().path("digests"));
+    return new Subject(size, algorithm -> digest(digests, algorithm));
+  }
+
+  private static Octets digest(Posted digests, SignatureAlgorithm algorithm) {
+    String hex = digests.text(algorithm.hashAlgorithm());
+    if (!hex.matches("[0-9a-f]{" + 2 * algorithm.digestLength() + "}")) {
+      throw Posted.malformed(algorithm.hashAlgorithm(), "a digest in hex");
+    }
+    return Octets.ofHex(hex);
+  }
+}

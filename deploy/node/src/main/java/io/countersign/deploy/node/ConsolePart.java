@@ -1,0 +1,45 @@
+package io.countersign.deploy.node;
+
+import io.countersign.agent.internal.console.ConsoleHistory;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.console.internal.NodeConsole;
+import io.countersign.protocol.log.NodeLog;
+import java.io.IOException;
+import java.time.Clock;
+import org.slf4j.LoggerFactory;
+
+/** The web console of an agents' node, with the timer that erases revoked people's keys. */
+final class ConsolePart implements AutoCloseable {
+  private final NodeConsole console;
+  private final Sweeper sweeper;
+
+  /**
+   * @throws IOException if the certificate cannot be used or the address cannot be bound
+   */
+  ConsolePart(
+      NodeConfig config,
+      NodeConfig.Console settings,
+      NodeKeys keys,
+      NodeLog log,
+      ConsoleHistory history,
+      Clock clock)
+      throws IOException {
+    try {
+      console = new NodeConsole(config, settings, keys, log, history, clock);
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot serve the console: %s. Correct that, or remove console from node.conf"
+              .formatted(e.getMessage()),
+          e);
+    }
+    sweeper = new Sweeper("console", console::sweep);
+    LoggerFactory.getLogger(ConsolePart.class).info("the console is at {}/", settings.url());
+  }
+
+  @Override
+  public void close() {
+    console.close();
+    sweeper.close();
+  }
+}
