@@ -11,7 +11,7 @@ import { signJws } from './jws.js';
 /** @typedef {{method: string, target: string, call?: string, body?: Uint8Array, signal?: AbortSignal}} Message */
 /** @typedef {(to: Party, message: Message) => Promise<{status: number, body: Uint8Array}>} Send */
 
-const TRY_NEXT = ['unreachable', 'relay', 'standby', 'timeout', 'journal-unwritable'];
+const TRY_NEXT = ['unreachable', 'relay', 'altered', 'standby', 'timeout', 'journal-unwritable'];
 const FAILOVER_MS = 15_000;
 /** A challenge is valid for at least a minute. */
 const CHALLENGE_MS = 30_000;

@@ -92,7 +92,7 @@ export class Inbox {
     const step = async () => {
       const since = tag;
       tag = '';
-      const answer = await this.calls.json(this.#target('', since && `wait=25&since=${encodeURIComponent(since)}`), '', signal);
+      const answer = await this.calls.json(this.#target('', since ? `wait=25&since=${encodeURIComponent(since)}` : 'since=0'), '', signal);
       tag = answer.tag;
       if (!since || tag !== since) onList(shaped('api', answer.requests, [Object]));
       return true;

@@ -17,7 +17,7 @@ import { readJson, readVersioned, shaped } from './json.js';
 
 /**
  * @typedef {{name: string, quorums: Record<string, number>, selfApproval: boolean, veto: boolean,
- *   chained: boolean, ownerConsent?: boolean}} Settings
+ *   chained: boolean, ownerConsent: boolean}} Settings
  * @typedef {{name: string, role: string, address: string, identity: string, agreement: string, tls: string,
  *   formerTls: string, revoked: boolean}} PartyEntry
  * @typedef {{name: string, device: string, node: string, userKey: string, notAfter: number, revoked: boolean,

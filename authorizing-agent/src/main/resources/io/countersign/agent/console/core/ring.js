@@ -73,6 +73,9 @@ export class Ring {
   /** @type {View} */
   #view;
 
+  /** For each key, true if it began with other approvers than the admin key. @type {Map<string, boolean>} */
+  #setApart = new Map();
+
   /** @type {{sequence: number, hash: string, issued: number}[]} from record 0 */
   history = [];
 
@@ -121,6 +124,12 @@ export class Ring {
     this.#view = view;
     this.history.push({ sequence, hash, issued });
     this.version = Math.max(this.version, v, ...view.keys.map((key) => key.v));
+    /** @param {string} key */
+    const approvers = (key) =>
+      [...new Set(view.agents.filter((at) => !this.revokes(at) && at.keys.includes(key)).map((at) => at.name))].sort().join();
+    for (const { name } of view.keys) {
+      if (!this.#setApart.has(name)) this.#setApart.set(name, approvers(name) !== approvers(ADMIN_KEY));
+    }
   }
 
   get genesis() { return this.history[0].hash; }
@@ -157,10 +166,10 @@ export class Ring {
     return this.keys.find((key) => key.name === name);
   }
 
-  /** @param {string} key @returns {Settings} without `ownerConsent` unless the policy lists the key */
+  /** @param {string} key @returns {Settings} */
   settings(key) {
     const defaults = { name: key, quorums: {}, selfApproval: key === ADMIN_KEY, veto: false, chained: false };
-    return this.policy.keys.find((one) => one.name === key) ?? defaults;
+    return this.policy.keys.find((one) => one.name === key) ?? { ...defaults, ownerConsent: this.#setApart.get(key) ?? false };
   }
 
   /** @param {Agent | string} who an agent, or the name of a party */
