@@ -17,6 +17,7 @@ import { ADMIN_KEY } from './ring.js';
  */
 
 export const LONGEST_DAYS = 366;
+export const MOST_KEYS = 16;
 const TERMS = {
   v: Number, ring: String, principal: String, card: String, kind: String, delegates: [{ name: String, serial: String }],
   need: Number, notBefore: Number, until: Number, keys: [String], count: Number, nonce: String,
@@ -57,7 +58,7 @@ export function requireForm({ principal, kind, delegates, need, notBefore, until
   form(kind === 'substitution' || (kind === 'plain' && names.length === 1 && count === 0), 'its kind does not fit its delegates');
   form(notBefore > 0 && until > notBefore, 'a delegation must end after it starts');
   form(until - notBefore <= LONGEST_DAYS * 86400, `a delegation may last at most ${LONGEST_DAYS} days`);
-  form(keys.length <= 16 && distinct(keys), 'name at most 16 different keys');
+  form(keys.length <= MOST_KEYS && distinct(keys), `name at most ${MOST_KEYS} different keys`);
 }
 
 /**

@@ -1,12 +1,12 @@
 // Lists a person's delegations and roles, and gives or revokes a plain delegation.
 import { delegableKeys, delegate, delegations, possibleDelegates, revoke } from '../core/delegating.js';
-import { LONGEST_DAYS } from '../core/delegation.js';
+import { LONGEST_DAYS, MOST_KEYS } from '../core/delegation.js';
 import { ADMIN_KEY } from '../core/ring.js';
 import { announce, dateTime, h, safeText } from '../ui/dom.js';
 import { badge, button, card, dialog, empty, facts, field, form, pageHead, table } from '../ui/parts.js';
 
 /** @import {Listed} from '../core/delegating.js' */
-/** @typedef {import('../ui/router.js').Visit<import('../core/session.js').Session>} Visit */
+/** @import {Visit} from './routes.js' */
 
 /** @type {Record<string, [string, import('../ui/parts.js').Tone]>} */
 const STATES = { active: ['Active', 'ok'], pending: ['Not started', 'info'], revoked: ['Revoked', 'neutral'] };
@@ -28,7 +28,7 @@ export async function delegationsPage(visit) {
     pageHead('Delegations', 'Let a colleague decide for you while you are away.'),
     card('You can act for', received.length
       ? listing('For', received, (one) => one.principal + (one.need > 1 ? ` (${one.need} delegates together)` : ''),
-        (one) => one.state === 'active' && h('a', { href: `#/inbox/${encodeURIComponent(one.principal)}` }, 'Open their inbox'))
+        (one) => one.state === 'active' && h('a', { href: '#/inbox' }, 'See the requests'))
       : empty('Nobody has delegated to you', 'Roles that you hold also appear here.')),
     given.length > 0 && card('You have delegated to',
       listing('To', given, (one) => one.delegates.join(', '), (one) => ['active', 'pending'].includes(one.state) && revoker(visit, one))),
@@ -69,8 +69,10 @@ function giving({ session, reload }) {
   const boxes = keys.map((key) => h('input', { type: 'checkbox', checked: key !== ADMIN_KEY }));
 
   async function review() {
-    const chosen = keys.filter((_, at) => boxes[at].checked);
-    if (!chosen.length) throw new Error('Choose at least one key.');
+    const ticked = keys.filter((_, at) => boxes[at].checked);
+    if (!ticked.length) throw new Error('Choose at least one key.');
+    // A certificate names few keys, or none for all but the admin key.
+    const chosen = ticked.length > MOST_KEYS && keys.every((key) => ticked.includes(key) !== (key === ADMIN_KEY)) ? [] : ticked;
     const name = to.value;
     const until = new Date(`${last.value}T23:59:59`).getTime() / 1000;
     const body = [

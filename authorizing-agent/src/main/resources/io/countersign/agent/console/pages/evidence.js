@@ -17,7 +17,7 @@ const MAX_CONTENT = 1 << 20;
  *   under?: {kind: string, number: number, count: number}}}} Report
  */
 
-/** @param {import('../ui/router.js').Visit<import('../core/session.js').Session>} visit */
+/** @param {import('./routes.js').Visit} visit */
 export function evidencePage({ session }) {
   const result = h('div', { class: 'stack', 'aria-live': 'polite' });
   /** @type {{evidence?: File, document?: File}} */

@@ -7,7 +7,7 @@ import { changeList } from './document.js';
 
 /** @typedef {{sequence: number, hash: string, changes: import('./document.js').Change[]}} Described */
 
-/** @param {import('../ui/router.js').Visit<import('../core/session.js').Session>} visit */
+/** @param {import('./routes.js').Visit} visit */
 export async function historyPage({ session }) {
   const { ring } = session;
   const list = h('div', { class: 'stack' });

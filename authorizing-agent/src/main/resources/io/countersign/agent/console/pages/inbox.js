@@ -7,6 +7,7 @@ import { arrange, keepingFocus } from '../ui/list.js';
 import { badge, button, empty, icon, pageHead } from '../ui/parts.js';
 import { staleNotice } from './live.js';
 import { approvals, decisionOf, isOver, stateBadge } from './progress.js';
+import { rehearsalNotice } from './rehearsal.js';
 
 /** @typedef {import('./progress.js').RequestView} RequestView */
 /** @typedef {{view: RequestView, check: 'none' | 'verified' | 'failed', drawn: string, item: HTMLElement, link: HTMLElement}} Row */
@@ -94,7 +95,7 @@ export async function inboxPage({ session, signal }) {
   }, (error) => fill(problem, staleNotice(error)), signal);
   draw();
   return h('div', { class: 'stack' }, pageHead('Inbox', summary, h('div', { class: 'filter' }, filter)),
-    problem, groups.map((each) => each.element), nothing);
+    problem, rehearsalNotice(session), groups.map((each) => each.element), nothing);
 }
 
 /**

@@ -1,5 +1,8 @@
 // The pages of a signed-in person, in the order of the navigation.
 import { activityPage, expiriesPage } from './activity.js';
+import { delegationsPage } from './delegations.js';
+import { evidencePage } from './evidence.js';
+import { historyPage } from './history.js';
 import { inboxPage } from './inbox.js';
 import { requestsPage, timelinePage } from './requests.js';
 import { ringPage } from './ring.js';
@@ -11,9 +14,12 @@ import { sheetPage } from './sheet.js';
 export const routes = [
   { path: 'inbox', title: 'Inbox', icon: 'inbox', approvers: true, render: inboxPage },
   { path: 'request', title: 'Request', parent: 'inbox', approvers: true, render: sheetPage },
+  { path: 'delegations', title: 'Delegations', icon: 'people', approvers: true, render: delegationsPage },
   { path: 'ring', title: 'Ring', icon: 'ring', render: ringPage },
   { path: 'requests', title: 'Requests', icon: 'list', render: requestsPage },
   { path: 'timeline', title: 'Timeline', parent: 'requests', render: timelinePage },
   { path: 'activity', title: 'Activity', icon: 'chart', render: activityPage },
   { path: 'expiries', title: 'Expiries', icon: 'clock', render: expiriesPage },
+  { path: 'history', title: 'History', icon: 'history', render: historyPage },
+  { path: 'evidence', title: 'Evidence', icon: 'shield', render: evidencePage },
 ];
