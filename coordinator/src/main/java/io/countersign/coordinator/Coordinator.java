@@ -38,6 +38,7 @@ import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.notice.QueuedListener;
 import io.countersign.coordinator.internal.request.RequestCore;
+import io.countersign.coordinator.internal.status.Activity;
 import io.countersign.coordinator.internal.status.Counters;
 import io.countersign.coordinator.internal.status.StatusViews;
 import io.countersign.coordinator.internal.support.JumpGuardedClock;
@@ -97,6 +98,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final RequestActors<Message> requests;
   private final MandateRouter<Message> mandates;
   private final IdSearch search;
+  private final Activity activity;
   private @Nullable ActorRef<DelegationStore.Message> delegations;
   private boolean recovered;
 
@@ -109,6 +111,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     this.timers = timers;
     this.ring = setup.ring();
     this.standbys = setup.standbys();
+    this.activity = new Activity(setup.clock());
     this.tokens = new TokenCache(setup.clock());
     this.index =
         new RequestIndex(
@@ -152,7 +155,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             + 2;
     this.log = GroupCommitter.start(auditLog.log(), most);
     CaService.get(context.getSystem()).auditTo(log);
-    Counters counters = new Counters();
+    Counters counters = new Counters(activity);
     this.auditWriter =
         context.spawn(
             AuditWriter.create(setup, log, auditLog.heads(), counters, fromAudit), "scribe");
@@ -256,6 +259,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.Show.class, requests::onShow)
         .onMessage(CoordinatorCommand.ShowToAgent.class, requests::onShowToAgent)
         .onMessage(CoordinatorCommand.ShowChains.class, requests::onShowChains)
+        .onMessage(CoordinatorCommand.ShowTimeline.class, requests::onShowTimeline)
         .onMessage(CoordinatorCommand.Decide.class, requests::onDecide)
         .onMessage(CoordinatorCommand.Cancel.class, requests::onCancel)
         .onMessage(CoordinatorCommand.FindIds.class, this::onFindIds)
@@ -297,7 +301,20 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             CoordinatorCommand.AskTokens.class, m -> !m.question().changes(), this::onAskTokens)
         .onMessage(CoordinatorCommand.ListRequests.class, this::onList)
         .onMessage(CoordinatorCommand.ListForAgent.class, this::onListForAgent)
+        .onMessage(
+            CoordinatorCommand.ListAll.class,
+            m -> reply(m.replyTo(), new CoordinatorCommand.RequestList(index.all())))
+        .onMessage(
+            CoordinatorCommand.CountChanges.class, m -> reply(m.replyTo(), requests.changes()))
+        .onMessage(
+            CoordinatorCommand.GetActivity.class,
+            m -> reply(m.replyTo(), activity.series(m.step())))
         .onSignal(PostStop.class, signal -> onStop());
+  }
+
+  private static <T> Behavior<Message> reply(ActorRef<T> client, T answer) {
+    client.tell(answer);
+    return Behaviors.same();
   }
 
   private Behavior<Message> onFromNetwork(CoordinatorCommand.FromNetwork message) {

@@ -2,6 +2,8 @@ package io.countersign.coordinator;
 
 import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.internal.delegation.DelegationBook;
+import io.countersign.coordinator.internal.event.Moment;
+import io.countersign.coordinator.internal.status.Activity;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -213,6 +215,22 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
 
   /** Asks for the requests of a requester, newest first. */
   record ListRequests(String requester, ActorRef<RequestList> replyTo)
+      implements CoordinatorCommand {}
+
+  /** Asks for the open and the recently ended requests of all requesters, newest first. */
+  record ListAll(ActorRef<RequestList> replyTo) implements CoordinatorCommand {}
+
+  /** Asks for a number that grows whenever a list of requests may have changed. */
+  record CountChanges(ActorRef<Long> replyTo) implements CoordinatorCommand {}
+
+  /** Asks for the course of any request. The reply is {@link Course} or {@link NotFound}. */
+  record ShowTimeline(Octets id, ActorRef<Reply> replyTo) implements CoordinatorCommand {}
+
+  /** The reply to {@link ShowTimeline}. The type of the entries is internal. */
+  record Course(RequestView view, List<Moment> timeline) implements Reply {}
+
+  /** Asks for throughput and latency over time. The types are internal. */
+  record GetActivity(Activity.Step step, ActorRef<Activity.Series> replyTo)
       implements CoordinatorCommand {}
 
   /** Asks for the status of the ring. */

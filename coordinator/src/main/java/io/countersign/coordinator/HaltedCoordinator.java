@@ -75,6 +75,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(CoordinatorCommand.Show.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.ShowToAgent.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.ShowChains.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.ShowTimeline.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.Decide.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.Cancel.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.GetCustody.class, m -> refuse(m.replyTo()))

@@ -33,6 +33,9 @@ class GuardianHandlersTest {
             CoordinatorCommand.GetDelegations.class,
             CoordinatorCommand.Rehearse.class,
             CoordinatorCommand.RehearseCard.class,
+            CoordinatorCommand.ListAll.class,
+            CoordinatorCommand.CountChanges.class,
+            CoordinatorCommand.GetActivity.class,
             CoordinatorCommand.ListRequests.class,
             CoordinatorCommand.ListForAgent.class);
   }

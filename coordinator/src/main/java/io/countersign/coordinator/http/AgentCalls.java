@@ -124,6 +124,19 @@ final class AgentCalls {
     }
   }
 
+  /**
+   * Checks that the card of a call that was accepted earlier is still in force.
+   *
+   * @throws Problem {@code refused}
+   */
+  void requireStillValid(HttpRequest request) {
+    try {
+      AgentCall unused = authentic(request);
+    } catch (EvidenceException e) {
+      throw Problem.refused(e, Optional.empty());
+    }
+  }
+
   private AgentCall authentic(HttpRequest request) {
     String text =
         request

@@ -22,7 +22,9 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -81,18 +83,14 @@ final class CaRoutes {
   }
 
   private CompletionStage<HttpResponse> list(HttpRequest request, Ring.KeySet key) {
-    String limit = request.getUri().query().get("limit").orElse("100");
-    if (!limit.matches("[1-9][0-9]{0,2}") || Integer.parseInt(limit) > PAGE_MAX) {
-      throw Problem.badRequest(
-          "limit must be 1 to " + PAGE_MAX + ", got '" + Name.printable(limit) + "'");
-    }
+    int limit = Routes.limitOf(request, 100, PAGE_MAX);
     String after = request.getUri().query().get("after").orElse("");
     if (!after.isEmpty() && !CaStorage.NAME.matcher(after).matches()) {
       throw Problem.badRequest("after must be the field next of the previous page");
     }
     return answer(
         database -> {
-          CaDatabase.Page page = database.certificates(key, after, Integer.parseInt(limit));
+          CaDatabase.Page page = database.certificates(key, after, limit);
           return new PageView(
               page.certificates().stream().map(IssuedView::of).toList(), page.next().orElse(null));
         });
@@ -160,9 +158,27 @@ final class CaRoutes {
                         }));
   }
 
+  /** Returns the end of the chain of each key that has one, in seconds since 1970. */
+  CompletionStage<Map<String, Long>> ends() {
+    return lookUp(
+        database -> {
+          Map<String, Long> ends = new HashMap<>();
+          for (Ring.KeySet key : ring.keys()) {
+            if (!key.deleted()) {
+              database.chain(key).ifPresent(chain -> ends.put(key.name(), chain.notAfter()));
+            }
+          }
+          return ends;
+        });
+  }
+
   private CompletionStage<HttpResponse> answer(CaService.Work<Object> view) {
+    return lookUp(database -> Routes.ok(view.on(database)));
+  }
+
+  private <T> CompletionStage<T> lookUp(CaService.Work<T> work) {
     return service
-        .lookUp(database -> Routes.ok(view.on(database)))
+        .lookUp(work)
         .exceptionally(
             failure -> {
               throw failed(failure);

@@ -48,6 +48,23 @@ final class ClientIdentity {
     return party.name();
   }
 
+  /**
+   * Returns the name of an agents' node that serves somebody's key in its web console.
+   *
+   * @throws Problem {@code not-a-console} for any other party
+   */
+  static String console(HttpRequest request, Ring ring) {
+    String name = party(request, ring).name();
+    if (ring.servedAt(name).isEmpty()) {
+      throw Problem.notAConsole(
+          "the overview is for an agents' node whose web console serves an approver, and the record"
+              + " lists none at "
+              + name
+              + ": enrol one with 'countersign agent invite'");
+    }
+    return name;
+  }
+
   /** Returns the client's name for the audit log, whatever its role, or {@code unknown}. */
   static String name(HttpRequest request, Ring ring) {
     try {

@@ -57,10 +57,13 @@ record DelegationRoutes(HttpSetup setup, Asker asker, BodyReader bodies, AgentCa
   }
 
   private CompletionStage<HttpResponse> list(Predicate<DelegationView> shown) {
+    return all().thenApply(all -> answer(all.stream().filter(shown).toList()));
+  }
+
+  CompletionStage<List<DelegationView>> all() {
     return book(CoordinatorCommand.GetDelegations::new)
         .thenApply(
-            book -> DelegationViews.all(book, setup.ring().snapshot(), setup.clock().instant()))
-        .thenApply(all -> answer(all.stream().filter(shown).toList()));
+            book -> DelegationViews.all(book, setup.ring().snapshot(), setup.clock().instant()));
   }
 
   private CompletionStage<HttpResponse> change(

@@ -9,6 +9,7 @@ import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.javadsl.Tcp.ServerBinding;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.http.internal.Listener;
+import io.countersign.protocol.engine.AgreementKey;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
-import scala.jdk.javaapi.FutureConverters;
 
 /** The coordinator's HTTP API {@code /v1}; see {@code docs/reference/api.md}. */
 public final class HttpApi {
@@ -32,15 +32,24 @@ public final class HttpApi {
     CompletionStage<HttpResponse> to(HttpRequest request);
   }
 
-  /** Returns the handler of a serving coordinator. */
+  /** Returns the handler of a serving coordinator that takes no sealed calls. */
   public static Answers serving(
       ActorSystem<?> system, ActorRef<CoordinatorCommand> coordinator, HttpSetup setup) {
-    var routes = new Routes(system, coordinator, setup).all().asScala();
-    var handler = akka.http.scaladsl.server.Route.toFunction(routes, system);
-    // Route.handler of the Java DSL does the same, but declares a checked exception.
-    return request ->
-        FutureConverters.asJava(handler.apply((akka.http.scaladsl.model.HttpRequest) request))
-            .thenApply(HttpResponse.class::cast);
+    return Routes.handler(new Routes(system, coordinator, setup, Optional.empty()).all(), system);
+  }
+
+  /**
+   * Returns the handler of a serving coordinator.
+   *
+   * @param agreement its agreement key, which opens sealed calls; the caller keeps ownership
+   */
+  public static Answers serving(
+      ActorSystem<?> system,
+      ActorRef<CoordinatorCommand> coordinator,
+      HttpSetup setup,
+      AgreementKey agreement) {
+    return Routes.handler(
+        new Routes(system, coordinator, setup, Optional.of(agreement)).all(), system);
   }
 
   /**
@@ -107,7 +116,11 @@ public final class HttpApi {
     @Override
     public boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
       return !ClientIdentity.hasCertificate(request)
-          && (answer == null || answer.status().isFailure() || Routes.isChallenge(request));
+          && (answer == null
+              || answer.status().isFailure()
+              || Routes.isChallenge(request)
+              || (SealedRoutes.isSealed(request)
+                  && answer.getAttribute(SealedRoutes.CARD).isEmpty()));
     }
   }
 

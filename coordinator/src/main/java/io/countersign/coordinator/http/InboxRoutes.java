@@ -47,6 +47,7 @@ final class InboxRoutes {
   private final AgentCalls calls;
   private final CaRoutes authority;
   private final DelegationRoutes delegations;
+  private final InboxWatch watch;
 
   /**
    * An authenticated caller.
@@ -90,6 +91,7 @@ final class InboxRoutes {
     this.asker = asker;
     this.bodies = bodies;
     this.calls = calls;
+    this.watch = new InboxWatch(asker);
   }
 
   HttpResponse challenge() {
@@ -101,7 +103,7 @@ final class InboxRoutes {
    */
   Route routes(HttpRequest request, Optional<String> card) {
     return concat(
-        pathEnd(() -> read(request, this::list)),
+        pathEnd(() -> read(request, caller -> list(request, caller))),
         pathPrefix(
             segment(),
             id ->
@@ -135,7 +137,10 @@ final class InboxRoutes {
       throw Problem.badRequest("for must be the name of a person or role");
     }
     String card = calls.caller(request, evidence);
-    String agent = principal.orElse(card);
+    return caller(card, principal.orElse(card));
+  }
+
+  private CompletionStage<Caller> caller(String card, String agent) {
     if (agent.equals(card)) {
       return CompletableFuture.completedFuture(new Caller(card, card, key -> true));
     }
@@ -147,13 +152,31 @@ final class InboxRoutes {
                     card, agent, key -> given.principals(key, setup.ring()).contains(agent)));
   }
 
-  private CompletionStage<HttpResponse> list(Caller caller) {
+  private CompletionStage<HttpResponse> list(HttpRequest request, Caller caller) {
+    Optional<String> since = request.getUri().query().get("since");
+    if (since.isEmpty()) {
+      return visible(caller).thenApply(all -> Routes.ok(new RequestRoutes.RequestsBody(all)));
+    }
+    Duration waitFor = Routes.waitOf(request, setup);
+    return watch.await(
+        caller.card(),
+        since.get(),
+        waitFor,
+        () -> again(request, caller).thenCompose(this::visible));
+  }
+
+  /** Judges a caller who has waited: their card or delegation may have been revoked meanwhile. */
+  private CompletionStage<Caller> again(HttpRequest request, Caller caller) {
+    calls.requireStillValid(request);
+    return caller(caller.card(), caller.agent());
+  }
+
+  private CompletionStage<List<RequestView>> visible(Caller caller) {
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.RequestList> replyTo) ->
                 new CoordinatorCommand.ListForAgent(caller.agent(), replyTo))
-        .thenApply(list -> list.requests().stream().filter(view -> maySee(caller, view)).toList())
-        .thenApply(visible -> Routes.ok(new RequestRoutes.RequestsBody(visible)));
+        .thenApply(list -> list.requests().stream().filter(view -> maySee(caller, view)).toList());
   }
 
   private CompletionStage<HttpResponse> show(String id, Caller caller, Duration waitFor) {

@@ -102,6 +102,10 @@ final class Problem extends RuntimeException {
     return of(403, "Not a requester", "not-a-requester", detail);
   }
 
+  static Problem notAConsole(String detail) {
+    return of(403, "Not a console's node", "not-a-console", detail);
+  }
+
   static Problem notYourRequest(String detail, Octets request) {
     String code = "not-your-request";
     return new Problem(403, "Not your request", code, code, detail, request.hex(), List.of());

@@ -25,7 +25,6 @@ import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
@@ -255,20 +254,17 @@ final class RequestRoutes {
 
   private CompletionStage<HttpResponse> list(HttpRequest request, String requester) {
     requireValidWait(request);
-    String limit = request.getUri().query().get("limit").orElse("100");
-    if (!limit.matches("[1-9][0-9]?|100")) {
-      throw Problem.badRequest("limit must be 1 to 100, got '" + Name.printable(limit) + "'");
-    }
+    int limit = Routes.limitOf(request, 100, 100);
     Optional<String> after = request.getUri().query().get("after").map(Routes::requireId);
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.RequestList> replyTo) ->
                 new CoordinatorCommand.ListRequests(requester, replyTo))
-        .thenApply(list -> Routes.ok(page(list.requests(), after, Integer.parseInt(limit))));
+        .thenApply(list -> Routes.ok(page(list.requests(), after, limit)));
   }
 
   /** Returns one page, newest first. The page is empty if {@code after} is no longer listed. */
-  private static RequestsBody page(List<RequestView> all, Optional<String> after, int limit) {
+  static RequestsBody page(List<RequestView> all, Optional<String> after, int limit) {
     List<RequestView> left =
         after
             .map(id -> all.stream().dropWhile(view -> !view.id().equals(id)).skip(1).toList())

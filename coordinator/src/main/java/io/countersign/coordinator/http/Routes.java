@@ -40,11 +40,13 @@ import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.status.PolicyDetails;
+import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.sealed.SealedRecipient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -65,6 +67,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.jdk.javaapi.FutureConverters;
 
 /**
  * The route tree of {@code /v1}. A call is checked in this order: credentials, path, method,
@@ -99,10 +102,21 @@ final class Routes {
   private final DelegationRoutes delegations;
   private final TokenRoutes tokens;
   private final CaRoutes authority;
+  private final OverviewRoutes overview;
+  private final Optional<SealedRoutes> sealed;
   private final AgentCalls calls;
   private final HttpResponse description = readDescription();
 
-  Routes(ActorSystem<?> system, ActorRef<CoordinatorCommand> coordinator, HttpSetup setup) {
+  /** Attributes a response to an authenticated caller. */
+  private interface Accounting {
+    HttpResponse charge(HttpResponse response, String caller);
+  }
+
+  Routes(
+      ActorSystem<?> system,
+      ActorRef<CoordinatorCommand> coordinator,
+      HttpSetup setup,
+      Optional<AgreementKey> agreement) {
     this.system = system;
     this.coordinator = coordinator;
     this.ring = setup.ring();
@@ -119,20 +133,73 @@ final class Routes {
     this.inbox = new InboxRoutes(setup, asker, bodies, calls, authority, delegations);
     this.rehearsal = new RehearsalRoutes(asker, bodies, calls);
     this.tokens = new TokenRoutes(setup, asker, bodies);
+    this.overview = new OverviewRoutes(setup, asker, delegations, authority);
+    this.sealed =
+        agreement
+            .map(
+                key ->
+                    new SealedRecipient(
+                        ring.genesis().hex(), setup.coordinator(), key, setup.clock()))
+            .map(
+                opener ->
+                    new SealedRoutes(system, setup, opener, handler(unsealed(), system), answers));
+  }
+
+  static HttpApi.Answers handler(Route route, ActorSystem<?> system) {
+    var handler = akka.http.scaladsl.server.Route.toFunction(route.asScala(), system);
+    // Route.handler of the Java DSL does the same, but declares a checked exception.
+    return request ->
+        FutureConverters.asJava(handler.apply((akka.http.scaladsl.model.HttpRequest) request))
+            .thenApply(HttpResponse.class::cast);
   }
 
   Route all() {
+    return answering(this::byCredentials);
+  }
+
+  /** Returns the routes for the call inside a sealed call: those of a card by itself. */
+  private Route unsealed() {
+    return answering(
+        request -> {
+          if (!isByCardAlone(request)) {
+            throw Problem.badRequest(
+                "a sealed call must be GET /v1/challenge, or a call of /v1/inbox or /v1/records"
+                    + " that an approver's card signed");
+          }
+          return byCard(
+              request, (response, card) -> response.addAttribute(SealedRoutes.CARD, card));
+        });
+  }
+
+  private Route answering(Function<HttpRequest, Route> routes) {
     return extractRequest(
         request ->
             handleExceptions(
                 problems(request, () -> ClientIdentity.name(request, ring)),
-                () ->
-                    isByCardAlone(request)
-                        ? byCard(request)
-                        : authenticate(
-                            request,
-                            requester ->
-                                authenticated(request, requester, () -> v1(request, requester)))));
+                () -> routes.apply(request)));
+  }
+
+  private Route byCredentials(HttpRequest request) {
+    boolean token = TokenRoutes.bearerToken(request).isPresent();
+    if (!token
+        && sealed.isPresent()
+        && PolicyDetails.exist(ring)
+        && SealedRoutes.isSealed(request)) {
+      return completeWithFuture(sealed.get().answer(request));
+    }
+    if (!token && OverviewRoutes.isOverview(request)) {
+      return authenticated(
+          request,
+          ClientIdentity.console(request, ring),
+          answers::bounded,
+          () -> pathPrefix("overview", () -> overview.routes(request)));
+    }
+    return isByCardAlone(request)
+        ? byCard(request, answers::bounded)
+        : authenticate(
+            request,
+            requester ->
+                authenticated(request, requester, answers::bounded, () -> v1(request, requester)));
   }
 
   /** Returns true for an approver's call without a certificate or token, if the ring allows it. */
@@ -157,18 +224,20 @@ final class Routes {
         && segments(request).equals(List.of("v1", "challenge"));
   }
 
-  private Route byCard(HttpRequest request) {
+  private Route byCard(HttpRequest request, Accounting accounting) {
     if (isChallenge(request)) {
       return complete(inbox.challenge());
     }
     String card = calls.cardHolder(request);
-    return handleExceptions(problems(request, () -> card), () -> cardRoutes(request, card));
+    return handleExceptions(
+        problems(request, () -> card), () -> cardRoutes(request, card, accounting));
   }
 
-  private Route cardRoutes(HttpRequest request, String card) {
+  private Route cardRoutes(HttpRequest request, String card, Accounting accounting) {
     return authenticated(
         request,
         card,
+        accounting,
         () ->
             concat(
                 pathPrefix("inbox", () -> inbox.routes(request, Optional.of(card))),
@@ -189,10 +258,11 @@ final class Routes {
         .orElseGet(() -> inner.apply(ClientIdentity.requester(request, ring)));
   }
 
-  private Route authenticated(HttpRequest request, String caller, Supplier<Route> v1) {
+  private Route authenticated(
+      HttpRequest request, String caller, Accounting accounting, Supplier<Route> v1) {
     Route api = mapUnmatchedPath(Routes::withoutEmptySegments, () -> pathPrefix("v1", v1));
     return mapResponse(
-        response -> answers.bounded(response, caller),
+        response -> accounting.charge(response, caller),
         () -> handleRejections(unmatched(request), () -> api));
   }
 
@@ -254,8 +324,8 @@ final class Routes {
             failure -> {
               Problem problem = problemOf(failure);
               problem.refusal(caller.get()).ifPresent(coordinator::tell);
-              return complete(
-                  early(request, problem.response(), !problem.isUnauthenticated(), system));
+              boolean known = !problem.isUnauthenticated() && !SealedRoutes.isSealed(request);
+              return complete(early(request, problem.response(), known, system));
             })
         .build();
   }
@@ -343,6 +413,16 @@ final class Routes {
           "wait must be 0 to " + max + " seconds, got '" + Name.printable(text) + "'");
     }
     return Duration.ofSeconds(Long.parseLong(text));
+  }
+
+  /** Parses the query parameter {@code limit}, the size of a page. */
+  static int limitOf(HttpRequest request, int usual, int most) {
+    String limit = request.getUri().query().get("limit").orElse(Integer.toString(usual));
+    if (!limit.matches("[1-9][0-9]{0,2}") || Integer.parseInt(limit) > most) {
+      throw Problem.badRequest(
+          "limit must be 1 to " + most + ", got '" + Name.printable(limit) + "'");
+    }
+    return Integer.parseInt(limit);
   }
 
   private static Problem wrongMethod(HttpRequest request, List<MethodRejection> others) {

@@ -17,12 +17,14 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.internal.rehearsal.CardProof;
 import io.countersign.protocol.internal.rehearsal.Question;
+import io.countersign.protocol.internal.sealed.SealedSender;
 import io.countersign.protocol.testing.TestCrls;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -170,6 +172,30 @@ class ApiDescriptionTest {
                 "/v1/inbox/delegations/revocation",
                 delegation.revocation(certificate.get())));
     calls.put("delegations", () -> api.send("/v1/delegations", "", ""));
+    calls.put(
+        "sealed",
+        () -> {
+          try (SealedSender sender = api.sealer()) {
+            HttpClient bare =
+                HttpClient.newBuilder().sslContext(HttpApiTest.withoutCertificate(RING)).build();
+            byte[] call =
+                sender.seal(io.countersign.protocol.internal.sealed.Call.get("/v1/challenge", ""));
+            return api.postSealed(bare, call, HttpResponse.BodyHandlers.ofString());
+          }
+        });
+    calls.put(
+        "overview",
+        () -> {
+          people.take(
+              RING.ring(),
+              delegation.addServed(
+                  RingChange.of(RING.ring()), "di", "agents-1", List.of("device-1")));
+          return overview("");
+        });
+    calls.put("overviewRequests", () -> overview("/requests"));
+    calls.put("timeline", () -> overview("/requests/" + request.id().hex()));
+    calls.put("activity", () -> overview("/activity"));
+    calls.put("expiries", () -> overview("/expiries"));
 
     Map<String, Operation> operations = operations();
     assertThat(calls.keySet()).containsExactlyInAnyOrderElementsOf(operations.keySet());
@@ -184,6 +210,10 @@ class ApiDescriptionTest {
     }
     assertValid("submit", body("submit"), api.body(request));
     assertValid("makeToken", body("makeToken"), newToken());
+  }
+
+  private static HttpResponse<String> overview(String path) throws Exception {
+    return api.sendAs("agents-1", "GET", "/v1/overview" + path, "");
   }
 
   private static PublicKey key() {

@@ -19,6 +19,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.sealed.SealedSender;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -81,7 +82,12 @@ final class ApiFixture {
     this.records = MemoryRecords.from(made.text());
     this.coordinator = TestCoordinator.start(made, net, folder, records);
     HttpSetup setup = setup(Clock.systemUTC());
-    this.answers = HttpApi.serving(coordinator.system(), coordinator.system(), setup);
+    this.answers =
+        HttpApi.serving(
+            coordinator.system(),
+            coordinator.system(),
+            setup,
+            made.agreement(TestRing.COORDINATOR));
     this.binding =
         HttpApi.bind(coordinator.system(), () -> answers, setup)
             .toCompletableFuture()
@@ -219,26 +225,45 @@ final class ApiFixture {
       String target,
       String evidence)
       throws Exception {
+    String challenge = json(send(client, "GET", "/v1/challenge", "", "")).get("challenge").asText();
+    String call = unsignedCall(agent, challenge, target, evidence).sign(serial, card);
+    return send(client, evidence.isEmpty() ? "GET" : "POST", target, evidenceBody(evidence), call);
+  }
+
+  AgentCall unsignedCall(String agent, String challenge, String target, String evidence) {
     byte[] nonce = new byte[16];
     new SecureRandom().nextBytes(nonce);
     String hash =
         evidence.isEmpty()
             ? ""
             : Octets.of(evidence.getBytes(StandardCharsets.UTF_8)).sha256().hex();
-    AgentCall call =
-        new AgentCall(
-            AgentCall.VERSION,
-            made.ring().genesis().hex(),
-            TestRing.COORDINATOR,
-            agent,
-            json(send(client, "GET", "/v1/challenge", "", "")).get("challenge").asText(),
-            HexFormat.of().formatHex(nonce),
-            evidence.isEmpty() ? "GET" : "POST",
-            target,
-            hash);
-    String body =
-        evidence.isEmpty() ? "" : "{\"evidence\": \"" + evidence.replace("\"", "\\\"") + "\"}";
-    return send(client, call.method(), target, body, call.sign(serial, card));
+    return new AgentCall(
+        AgentCall.VERSION,
+        made.ring().genesis().hex(),
+        TestRing.COORDINATOR,
+        agent,
+        challenge,
+        HexFormat.of().formatHex(nonce),
+        evidence.isEmpty() ? "GET" : "POST",
+        target,
+        hash);
+  }
+
+  static String evidenceBody(String evidence) {
+    return evidence.isEmpty() ? "" : "{\"evidence\": \"" + evidence.replace("\"", "\\\"") + "\"}";
+  }
+
+  /** Returns a new session of sealed calls to the coordinator. */
+  SealedSender sealer() {
+    Octets key = made.ring().party(TestRing.COORDINATOR).orElseThrow().agreement();
+    return new SealedSender(
+        made.ring().genesis().hex(), TestRing.COORDINATOR, key, Clock.systemUTC());
+  }
+
+  <T> HttpResponse<T> postSealed(
+      HttpClient client, byte[] sealed, HttpResponse.BodyHandler<T> reader) throws Exception {
+    HttpRequest.Builder request = HttpRequest.newBuilder(uri("/v1/sealed"));
+    return client.send(request.POST(BodyPublishers.ofByteArray(sealed)).build(), reader);
   }
 
   /**

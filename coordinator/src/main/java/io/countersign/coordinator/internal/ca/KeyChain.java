@@ -88,6 +88,19 @@ public record KeyChain(List<Octets> certificates) {
     }
   }
 
+  /** Returns the earliest end of its certificates, in seconds since 1970. */
+  public long notAfter() {
+    long end = Long.MAX_VALUE;
+    for (Octets der : certificates) {
+      try {
+        end = Math.min(end, Certificates.read(der).getNotAfter().toInstant().getEpochSecond());
+      } catch (CertificateException e) {
+        throw new IllegalStateException("a stored chain holds no certificate", e);
+      }
+    }
+    return end;
+  }
+
   private static boolean isFor(X509Certificate certificate, Ring.KeySet key) {
     return certificate.getPublicKey() instanceof RSAPublicKey rsa
         && rsa.getModulus().equals(key.modulus())

@@ -50,6 +50,7 @@ public final class RequestActors<M> {
   private final boolean asksJournal;
   private final BatchWaker waking;
   private long spawned;
+  private long changes;
 
   /**
    * Creates the manager.
@@ -126,6 +127,16 @@ public final class RequestActors<M> {
     return toRequest(message.id(), new RequestCommand.ShowChains(message), message.replyTo());
   }
 
+  public Behavior<M> onShowTimeline(CoordinatorCommand.ShowTimeline message) {
+    var show = new RequestCommand.ShowTimeline(message.replyTo());
+    return toRequest(message.id(), show, message.replyTo());
+  }
+
+  /** Returns how often a request's view, the ring's health or its configuration has changed. */
+  public long changes() {
+    return changes;
+  }
+
   public Behavior<M> onDecide(CoordinatorCommand.Decide message) {
     return toRequest(message.id(), new RequestCommand.Decide(message), message.replyTo());
   }
@@ -146,6 +157,7 @@ public final class RequestActors<M> {
 
   /** Wakes all open requests, because the ring's health or configuration changed. */
   public Behavior<M> wakeAll() {
+    changes++;
     waking.begin();
     return Behaviors.same();
   }
@@ -164,6 +176,7 @@ public final class RequestActors<M> {
   }
 
   public Behavior<M> onUpdated(RequestNotice.Updated message) {
+    changes++;
     index
         .seen(message.id(), message.view(), message.contentBytes())
         .forEach(child -> child.tell(new RequestCommand.Retire()));

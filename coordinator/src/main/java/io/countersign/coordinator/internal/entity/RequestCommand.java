@@ -27,6 +27,8 @@ sealed interface RequestCommand {
 
   record ShowChains(CoordinatorCommand.ShowChains asked) implements RequestCommand {}
 
+  record ShowTimeline(ActorRef<CoordinatorCommand.Reply> replyTo) implements RequestCommand {}
+
   record Decide(CoordinatorCommand.Decide decision) implements RequestCommand {}
 
   /** The requester cancels the request. */

@@ -133,6 +133,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .onCommand(RequestCommand.Submit.class, this::onSubmit)
         .onCommand(RequestCommand.Show.class, this::onShow)
         .onCommand(RequestCommand.ShowChains.class, this::onShowChains)
+        .onCommand(RequestCommand.ShowTimeline.class, this::onShowTimeline)
         .onCommand(RequestCommand.Decide.class, this::onDecide)
         .onCommand(RequestCommand.Cancel.class, this::onCancel)
         .onCommand(RequestCommand.End.class, this::onEnd)
@@ -254,6 +255,16 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
                     steps.quorumView(stored).unlocking().offersFor(asked.agent()))
                 : new CoordinatorCommand.NotFound(id));
     return Effect().none();
+  }
+
+  private Effect<RequestEvent, RequestState> onShowTimeline(
+      RequestState stored, RequestCommand.ShowTimeline message) {
+    CoordinatorCommand.Reply reply =
+        stored.isEmpty()
+            ? new CoordinatorCommand.NotFound(id)
+            : new CoordinatorCommand.Course(
+                found(stored).view(), stored.history().timeline().moments());
+    return Effect().reply(message.replyTo(), reply);
   }
 
   private Effect<RequestEvent, RequestState> onDecide(

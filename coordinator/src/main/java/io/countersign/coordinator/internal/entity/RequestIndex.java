@@ -303,6 +303,13 @@ public final class RequestIndex {
     return views(openViews.values().stream().filter(own).sorted(NEWEST), own, max);
   }
 
+  /** Returns the open and the recently ended requests, newest first, in a stable order. */
+  public List<RequestView> all() {
+    return Stream.concat(openViews.values().stream(), endedViews.values().stream())
+        .sorted(NEWEST.thenComparing(RequestView::id))
+        .toList();
+  }
+
   /**
    * Returns up to {@code max} requests that concern an approver, newest first. If there are more,
    * the longest-waiting are kept, since they could expire unseen. Requesters and keys take turns,

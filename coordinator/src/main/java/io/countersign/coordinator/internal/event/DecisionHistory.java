@@ -17,9 +17,10 @@ public record DecisionHistory(
     Map<List<String>, Integer> given,
     Optional<RequestEvent.Dissented> lastDissent,
     Map<String, RequestEvent.Dissented> dissents,
-    StoredAnswers answers) {
+    StoredAnswers answers,
+    Timeline timeline) {
   static final DecisionHistory NONE =
-      new DecisionHistory(Map.of(), Optional.empty(), Map.of(), StoredAnswers.NONE);
+      new DecisionHistory(Map.of(), Optional.empty(), Map.of(), StoredAnswers.NONE, Timeline.EMPTY);
 
   /** Returns how many approvals of an agent were stored for a device. */
   public int given(String agent, String device) {
@@ -43,15 +44,24 @@ public record DecisionHistory(
         With.entry(given, List.of(agent, device), given(agent, device) + 1),
         lastDissent,
         dissents,
-        answers);
+        answers,
+        timeline);
   }
 
   DecisionHistory with(RequestEvent.Dissented dissent) {
     return new DecisionHistory(
-        given, Optional.of(dissent), With.entry(dissents, dissent.agent(), dissent), answers);
+        given,
+        Optional.of(dissent),
+        With.entry(dissents, dissent.agent(), dissent),
+        answers,
+        timeline);
   }
 
   DecisionHistory with(StoredAnswers later) {
-    return new DecisionHistory(given, lastDissent, dissents, later);
+    return new DecisionHistory(given, lastDissent, dissents, later, timeline);
+  }
+
+  DecisionHistory with(Timeline later) {
+    return new DecisionHistory(given, lastDissent, dissents, answers, later);
   }
 }

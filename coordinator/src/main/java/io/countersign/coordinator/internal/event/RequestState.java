@@ -133,6 +133,12 @@ public record RequestState(
 
   /** Returns the state after one more event. */
   public RequestState apply(RequestEvent event, Ring ring) {
+    RequestState next = after(event, ring);
+    Timeline timeline = history.timeline().with(event, this, next);
+    return next.with(next.approvals, next.declined, next.withdrawn, next.history.with(timeline));
+  }
+
+  private RequestState after(RequestEvent event, Ring ring) {
     if (event instanceof RequestEvent.Accepted e) {
       SignedRequest signedRequest = ResolvedRequest.reread(e.signedRequest(), ring);
       ResolvedRequest resolved =

@@ -33,6 +33,14 @@ public final class Counters {
   private long attempts;
   private long failedAttempts;
   private long partials;
+  private final Activity activity;
+
+  /**
+   * @param activity is told of accepted and ended requests
+   */
+  public Counters(Activity activity) {
+    this.activity = activity;
+  }
 
   /**
    * Counts the events that a request has just persisted.
@@ -44,6 +52,7 @@ public final class Counters {
     for (RequestEvent event : events) {
       if (event instanceof RequestEvent.Accepted) {
         accepted++;
+        activity.accepted();
       } else if (event instanceof RequestEvent.AttemptPlanned) {
         attempts++;
       } else if (event instanceof RequestEvent.AttemptFailed failed) {
@@ -56,9 +65,9 @@ public final class Counters {
         signed(took);
         add(ended, RequestView.SIGNED);
       } else if (event instanceof RequestEvent.Failed) {
-        add(ended, RequestView.REFUSED);
+        unsigned(RequestView.REFUSED);
       } else if (event instanceof RequestEvent.Expired) {
-        add(ended, after.isCompleted() ? RequestView.COMPLETED : RequestView.EXPIRED);
+        unsigned(after.isCompleted() ? RequestView.COMPLETED : RequestView.EXPIRED);
       } else if (!(event instanceof RequestEvent.ApprovalsGathered
           || event instanceof RequestEvent.AgentDeclined
           || event instanceof RequestEvent.Covered
@@ -73,7 +82,13 @@ public final class Counters {
     }
   }
 
+  private void unsigned(String state) {
+    add(ended, state);
+    activity.unsigned(state);
+  }
+
   private void signed(Duration took) {
+    activity.signed(took);
     double seconds = took.toMillis() / 1e3;
     int at = 0;
     while (at < CountsView.BOUNDS.size() && seconds > CountsView.BOUNDS.get(at)) {

@@ -21,7 +21,7 @@ class CoreHandlersTest {
 
   @Test
   void everyEventIsAppliedLoggedAndCounted() {
-    Handlers.in(RequestState.class, "apply").assertCover(RequestEvent.class);
+    Handlers.in(RequestState.class, "after").assertCover(RequestEvent.class);
     Handlers.in(AuditEntries.class, "of", "add").assertCover(RequestEvent.class);
     Handlers.in(Counters.class, "stored").assertCover(RequestEvent.class);
   }

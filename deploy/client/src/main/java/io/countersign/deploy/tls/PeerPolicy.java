@@ -151,6 +151,27 @@ public interface PeerPolicy {
   }
 
   /**
+   * Returns {@link #api}, extended to agents' nodes. The routes give such a node only the overview,
+   * if it serves a web console.
+   */
+  static PeerPolicy coordinatorApi() {
+    PeerPolicy requesters = api();
+    return new PeerPolicy() {
+      @Override
+      public void requireAnswering(Ring.Party party, String host, int port) {
+        requesters.requireAnswering(party, host, port);
+      }
+
+      @Override
+      public void requireCalling(Ring.Party party) {
+        if (party.role() != Role.AGENTS) {
+          requesters.requireCalling(party);
+        }
+      }
+    };
+  }
+
+  /**
    * Returns the HTTP API's client policy: one coordinator must answer, at any address.
    *
    * @param coordinator that coordinator's name

@@ -210,7 +210,7 @@ final class CoordinatorPart implements NodePart {
       if (database.isPresent()) {
         CaService.get(system).adopt(config.journal());
       }
-      answers = HttpApi.serving(system, coordinator, http());
+      answers = HttpApi.serving(system, coordinator, http(), keys.agreement());
     }
 
     private void standBy(String status) {
@@ -257,7 +257,7 @@ final class CoordinatorPart implements NodePart {
   }
 
   private HttpSetup http() {
-    RingTls tls = new RingTls(keys.tls(), keys.ring(), PeerPolicy.api(), clock);
+    RingTls tls = new RingTls(keys.tls(), keys.ring(), PeerPolicy.coordinatorApi(), clock);
     return new HttpSetup(
         name,
         keys.ring(),

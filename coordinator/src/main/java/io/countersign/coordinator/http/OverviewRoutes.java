@@ -1,0 +1,114 @@
+package io.countersign.coordinator.http;
+
+import static akka.http.javadsl.server.Directives.concat;
+import static akka.http.javadsl.server.Directives.path;
+import static akka.http.javadsl.server.Directives.pathEnd;
+import static akka.http.javadsl.server.PathMatchers.segment;
+import static io.countersign.coordinator.http.Routes.onGet;
+
+import akka.actor.typed.ActorRef;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.server.Route;
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.status.Activity;
+import io.countersign.coordinator.internal.status.Expiries;
+import io.countersign.coordinator.internal.status.Overview;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Serves {@code /v1/overview} to the nodes of web consoles. It only reads, and shows no document
+ * and no signature.
+ */
+record OverviewRoutes(
+    HttpSetup setup, Asker asker, DelegationRoutes delegations, CaRoutes authority) {
+  private static final int PAGE_MAX = 200;
+
+  /**
+   * @param next the value of {@code after} for the next page; empty on the last
+   */
+  record Page(List<RequestView> requests, int total, String next) {}
+
+  static boolean isOverview(HttpRequest request) {
+    List<String> path = Routes.segments(request);
+    return path.size() > 1 && path.subList(0, 2).equals(List.of("v1", "overview"));
+  }
+
+  Route routes(HttpRequest request) {
+    return concat(
+        pathEnd(() -> onGet(this::ring)),
+        path("requests", () -> onGet(() -> requests(request))),
+        path(segment("requests").slash(segment()), id -> onGet(() -> timeline(id))),
+        path("activity", () -> onGet(() -> activity(request))),
+        path("expiries", () -> onGet(this::expiries)));
+  }
+
+  private CompletionStage<HttpResponse> ring() {
+    return asker
+        .ask((ActorRef<StatusView> to) -> new CoordinatorCommand.GetStatus("", to))
+        .thenCombine(
+            asker.ask(CoordinatorCommand.GetTally::new),
+            (status, counts) -> Overview.of(status, counts.nodes(), setup.ring().snapshot()))
+        .thenApply(Routes::ok);
+  }
+
+  private CompletionStage<HttpResponse> requests(HttpRequest request) {
+    int limit = Routes.limitOf(request, 50, PAGE_MAX);
+    Optional<String> after =
+        request.getUri().query().get("after").filter(id -> !id.isEmpty()).map(Routes::requireId);
+    return asker
+        .ask(CoordinatorCommand.ListAll::new)
+        .thenApply(list -> Routes.ok(page(list.requests(), after, limit)));
+  }
+
+  private static Page page(List<RequestView> all, Optional<String> after, int limit) {
+    List<RequestView> shown = RequestRoutes.page(all, after, limit + 1).requests();
+    return shown.size() > limit
+        ? new Page(shown.subList(0, limit), all.size(), shown.get(limit - 1).id())
+        : new Page(shown, all.size(), "");
+  }
+
+  private CompletionStage<HttpResponse> timeline(String id) {
+    Octets known = Octets.ofHex(Routes.requireId(id));
+    return asker
+        .ask(
+            (ActorRef<CoordinatorCommand.Reply> to) ->
+                new CoordinatorCommand.ShowTimeline(known, to))
+        .thenApply(
+            reply -> {
+              if (reply instanceof CoordinatorCommand.NotFound) {
+                throw Problem.notFound("no request " + id + ": it may have been archived");
+              }
+              return Routes.ok(reply);
+            });
+  }
+
+  private CompletionStage<HttpResponse> activity(HttpRequest request) {
+    String text = request.getUri().query().get("step").orElse("60");
+    Activity.Step step =
+        Activity.Step.of(text)
+            .orElseThrow(
+                () ->
+                    Problem.badRequest(
+                        "step must be 60 or 3600 seconds, got '" + Name.printable(text) + "'"));
+    return asker
+        .ask((ActorRef<Activity.Series> to) -> new CoordinatorCommand.GetActivity(step, to))
+        .thenApply(Routes::ok);
+  }
+
+  private CompletionStage<HttpResponse> expiries() {
+    return delegations
+        .all()
+        .thenCombine(
+            authority.ends(),
+            (given, authorities) ->
+                Expiries.of(setup.ring().snapshot(), given, authorities, setup.clock().instant()))
+        .thenApply(Routes::ok);
+  }
+}

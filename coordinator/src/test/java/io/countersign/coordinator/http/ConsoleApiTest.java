@@ -1,0 +1,225 @@
+package io.countersign.coordinator.http;
+
+import static io.countersign.coordinator.http.ApiFixture.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.sealed.Answer;
+import io.countersign.protocol.internal.sealed.Call;
+import io.countersign.protocol.internal.sealed.SealedSender;
+import io.countersign.protocol.testing.TestDelegation;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what a web console uses: sealed calls, long polls of the inbox, and the overview. */
+class ConsoleApiTest {
+  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final Ring RING = MADE.ring();
+  private static final TestPeople PEOPLE = new TestPeople(MADE);
+  private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
+
+  private static ApiFixture api;
+  private static HttpClient bare;
+  private static HttpClient node;
+  private static SealedSender sender;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    api = new ApiFixture(MADE, new byte[] {1, 2, 3}, folder);
+    bare = HttpClient.newBuilder().sslContext(HttpApiTest.withoutCertificate(MADE)).build();
+    node = HttpClient.newBuilder().sslContext(MADE.tls("agents-1")).build();
+    sender = api.sealer();
+    take(
+        new TestDelegation(PEOPLE, RING)
+            .addServed(PEOPLE.handOver(RING, "bo", "cy", "di"), "ada", "agents-1", DEVICES));
+  }
+
+  @AfterAll
+  static void end() throws Exception {
+    sender.close();
+    api.end();
+  }
+
+  @Test
+  void sealedApprovalsSignAndShowInTheOverview() throws Exception {
+    SignedRequest request = api.submit();
+    String id = request.id().hex();
+    assertThat(call("ada", "/v1/inbox/" + id + "/content", "").body())
+        .isEqualTo(Octets.ofHex("010203"));
+    for (String name : List.of("ada", "bo")) {
+      StringJoiner approvals = new StringJoiner(" ");
+      DEVICES.forEach(
+          device -> approvals.add(PEOPLE.approve(RING, name, device, request, "").jws().text()));
+      ok(call(name, "/v1/inbox/" + id + "/approval", approvals.toString()));
+    }
+    JsonNode view = ok(call("ada", "/v1/inbox/" + id + "?wait=30", "")).get("view");
+
+    JsonNode course = overview("/requests/" + id);
+    JsonNode timeline = course.get("timeline");
+    assertThat(course.at("/view/signature").asText()).isEmpty();
+    assertThat(timeline.findValuesAsText("what"))
+        .containsExactly("accepted", "approved", "approved", "attempt", "signed");
+    assertThat(timeline.findValuesAsText("who")).startsWith(TestRing.REQUESTER, "ada", "bo");
+    assertThat(timeline.at("/1/devices")).hasSize(3);
+    assertThat(timeline.at("/4/devices")).hasSize(2).isEqualTo(view.get("signers"));
+    assertThat(overview("/activity?step=3600").findValuesAsText("signed")).contains("1");
+  }
+
+  @Test
+  void aSealedCallHasNoMoreRightsThanItsCard() throws Exception {
+    for (String target :
+        List.of("/v1/status", "/v1/overview", "/v1/sealed", "/v1/inbox/../status", "/v1/%zz")) {
+      assertThat(call("ada", target, "").status()).as(target).isIn(400, 404);
+    }
+    assertThat(exchange(Call.get("/v1/inbox", "")).status()).isEqualTo(400);
+    String signed = authorization("ada", "/v1/inbox", "");
+    assertThat(text(exchange(Call.get("/v1/records/0", signed)))).contains("call:target");
+    ok(exchange(Call.get("/v1/inbox", signed)));
+    assertThat(text(exchange(Call.get("/v1/inbox", signed)))).contains("call:replayed");
+  }
+
+  @Test
+  void aReplayedOrAlteredCallIsRefusedInClear() throws Exception {
+    byte[] sealed = sender.seal(Call.get("/v1/inbox", authorization("ada", "/v1/inbox", "")));
+    assertThat(api.postSealed(bare, sealed, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
+    assertThat(api.postSealed(bare, sealed, BodyHandlers.ofString()).body())
+        .contains("sealed:replayed");
+    sealed[sealed.length - 1] ^= 1;
+    assertThat(api.postSealed(bare, sealed, BodyHandlers.ofString()).body()).contains("sealed:key");
+    assertThat(api.postSealed(bare, new byte[100_000], BodyHandlers.ofString()).body())
+        .contains("sealed:form");
+    assertThat(api.postSealed(bare, new byte[3 << 20], BodyHandlers.ofString()).statusCode())
+        .isEqualTo(413);
+  }
+
+  @Test
+  void aLongPollEndsWithTheNextRequest() throws Exception {
+    String tag = ok(call("ada", "/v1/inbox?since=0&wait=60", "")).get("tag").asText();
+    assertThat(ok(call("ada", "/v1/inbox?since=" + tag, "")).has("tag")).isTrue();
+    assertThat(ok(call("ada", "/v1/inbox", "")).has("tag")).isFalse();
+    FutureTask<Answer> poll = poll("ada", tag);
+
+    String id = api.submit().id().hex();
+
+    assertThat(ok(poll.get()).get("tag").asText()).isNotEqualTo(tag);
+    assertThat(ok(call("ada", "/v1/inbox?since=" + tag, "")).findValuesAsText("id")).contains(id);
+  }
+
+  @Test
+  void aLongPollEndsWhenItsCardIsRevoked() throws Exception {
+    api.submit();
+    String tag = ok(call("di", "/v1/inbox?since=0", "")).get("tag").asText();
+    FutureTask<Answer> poll = poll("di", tag);
+
+    take(RingChange.of(RING).revoke("di"));
+
+    assertThat(text(poll.get())).contains("call:revoked");
+  }
+
+  @Test
+  void theOverviewIsOnlyForANodeThatServesSomebodyAndIsAllThatItGets() throws Exception {
+    for (String party : List.of("agents-2", TestRing.REQUESTER)) {
+      assertThat(api.sendAs(party, "GET", "/v1/overview", "").body()).contains("not-a-console");
+    }
+    assertThat(api.send(bare, "GET", "/v1/overview", "", "").statusCode()).isEqualTo(401);
+    for (String path : List.of("/v1/status", "/v1/requests", "/v1/overview/../tokens")) {
+      assertThat(api.send(node, "GET", path, "", "").statusCode()).as(path).isEqualTo(403);
+    }
+    assertThat(overview("").get("margins").findValuesAsText("key")).contains(TestRing.MAIN);
+    assertThat(overview("/expiries").findValuesAsText("name"))
+        .contains("ada", "device-1")
+        .doesNotContain("agent-1-1");
+  }
+
+  @Test
+  void pagesListEveryRequestOnce() throws Exception {
+    List<String> submitted =
+        List.of(api.submit().id().hex(), api.submit().id().hex(), api.submit().id().hex());
+    List<String> listed = new ArrayList<>();
+    JsonNode page = overview("/requests?limit=2");
+    listed.addAll(page.findValuesAsText("id"));
+    for (int more = 0; more < 10 && !page.get("next").asText().isEmpty(); more++) {
+      page = overview("/requests?limit=2&after=" + page.get("next").asText());
+      listed.addAll(page.findValuesAsText("id"));
+    }
+    assertThat(listed)
+        .doesNotHaveDuplicates()
+        .containsAll(submitted)
+        .hasSize(page.get("total").asInt());
+    for (String bad :
+        List.of("requests?limit=201", "activity?step=7", "requests/" + "0".repeat(64))) {
+      assertThat(api.send(node, "GET", "/v1/overview/" + bad, "", "").statusCode()).isIn(400, 404);
+    }
+  }
+
+  private static void take(RingChange change) throws Exception {
+    String record = PEOPLE.signed(TestPeople.draft(RING, change));
+    json(api.send("/v1/records", "{\"record\": \"" + record + "\"}", ""));
+  }
+
+  /** Starts a long poll, and checks that it does not return at once. */
+  private static FutureTask<Answer> poll(String name, String tag) throws Exception {
+    FutureTask<Answer> poll =
+        new FutureTask<>(() -> call(name, "/v1/inbox?wait=60&since=" + tag, ""));
+    new Thread(poll).start();
+    assertThatThrownBy(() -> poll.get(300, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+    return poll;
+  }
+
+  private static JsonNode overview(String path) throws Exception {
+    return json(api.send(node, "GET", "/v1/overview" + path, "", ""));
+  }
+
+  private static Answer call(String name, String target, String evidence) throws Exception {
+    String signed = authorization(name, target, evidence);
+    return exchange(
+        evidence.isEmpty()
+            ? Call.get(target, signed)
+            : Call.post(target, signed, ApiFixture.evidenceBody(evidence).getBytes(UTF_8)));
+  }
+
+  private static String authorization(String name, String target, String evidence)
+      throws Exception {
+    String challenge = ok(exchange(Call.get("/v1/challenge", ""))).get("challenge").asText();
+    return api.unsignedCall(name, challenge, target, evidence)
+        .sign(RING.agent(name).orElseThrow().serial(), PEOPLE.signer(name));
+  }
+
+  private static Answer exchange(Call call) throws Exception {
+    byte[] sealed = sender.seal(call);
+    HttpResponse<byte[]> response = api.postSealed(bare, sealed, BodyHandlers.ofByteArray());
+    assertThat(response.statusCode()).isEqualTo(200);
+    return sender.open(sealed, response.body());
+  }
+
+  private static JsonNode ok(Answer answer) throws Exception {
+    assertThat(answer.status()).as(text(answer)).isEqualTo(200);
+    return Json.reader(JsonNode.class).readValue(text(answer));
+  }
+
+  private static String text(Answer answer) {
+    return new String(answer.body().toByteArray(), UTF_8);
+  }
+}
