@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.parser.ConfigDocument;
 import com.typesafe.config.parser.ConfigDocumentFactory;
+import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.deploy.cli.CommandFailure;
@@ -111,8 +112,28 @@ final class PartyContent {
         content.remove(agents.heldKeys().get().folder());
         content.settings.put("held-keys.folder", HeldFolder.NAME);
       }
+      // Likewise, one of the console's accounts would bring back former pass phrases.
+      content.remove(content.directory.resolve(ConsoleFolder.NAME));
+      if (agents.console().isPresent()) {
+        content.addConsole(agents.console().get());
+      }
     }
     return content;
+  }
+
+  private void addConsole(NodeConfig.Console console) throws IOException {
+    remove(console.folder());
+    settings.put("console.folder", ConsoleFolder.NAME);
+    if (console.tls().isPresent()) {
+      NodeConfig.PemFiles tls = console.tls().get();
+      String key = "keys/console-key.pem";
+      add("console.key", key, tls.key());
+      if (tls.certificate().equals(tls.key())) {
+        settings.put("console.certificate", key);
+      } else {
+        add("console.certificate", "keys/console-chain.pem", tls.certificate());
+      }
+    }
   }
 
   private void addDevice(NodeConfig.DevicePart part) throws IOException {

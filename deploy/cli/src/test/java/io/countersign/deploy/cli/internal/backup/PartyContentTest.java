@@ -16,12 +16,22 @@ class PartyContentTest {
   @TempDir private Path folder = Path.of("");
 
   @Test
-  void aBackupLeavesOutHeldKeys() throws IOException {
-    for (String name : List.of("log", "vault")) {
+  void aBackupLeavesOutHeldKeysAndTheKeyStore() throws IOException {
+    for (String name : List.of("log", "vault", "web")) {
       Files.createDirectory(folder.resolve(name), DurableFiles.PRIVATE_DIRECTORY);
     }
     for (String name :
-        List.of("ring.jws", "id.pem", "ecdh.pem", "tls.p12", "pass", "vault/a.key", "log/1")) {
+        List.of(
+            "ring.jws",
+            "id.pem",
+            "ecdh.pem",
+            "tls.p12",
+            "pass",
+            "vault/a.key",
+            "web/ada.account",
+            "web/chain.pem",
+            "web/key.pem",
+            "log/1")) {
       DurableFiles.create(folder.resolve(name), new byte[] {'x'});
     }
     String settings =
@@ -32,12 +42,19 @@ class PartyContentTest {
         identity = id.pem, agreement = ecdh.pem
         tls { keystore = tls.p12, passphrase-file = pass }
         held-keys { listen { host = "127.0.0.1", port = 7443 }, folder = vault }
+        console {
+          url = "https://localhost:8443", listen { host = "127.0.0.1", port = 8443 }, folder = web
+          api = [{ coordinator = coordinator-1, host = "127.0.0.1", port = 8440 }]
+          certificate = web/chain.pem, key = web/key.pem
+        }
         """;
     Path conf = Files.writeString(folder.resolve("node.conf"), settings.formatted("0".repeat(64)));
 
     List<String> names = new ArrayList<>();
     PartyContent.of(conf, NodeConfigReader.read(conf)).visit((name, content) -> names.add(name));
 
-    assertThat(names).contains("log/1").noneMatch(name -> name.endsWith("a.key"));
+    assertThat(names)
+        .contains("log/1", "keys/console-chain.pem", "keys/console-key.pem")
+        .noneMatch(name -> name.endsWith("a.key") || name.endsWith(".account"));
   }
 }
