@@ -3,7 +3,7 @@ import { base64url } from '../core/bytes.js';
 import { hashFile } from '../core/digest.js';
 import { dateTime, fill, h, safeText } from '../ui/dom.js';
 import { card, errorNotice, facts, notice, pageHead, table } from '../ui/parts.js';
-import { sentence, sizeOf } from './document.js';
+import { decoded, sentence, sizeOf } from './document.js';
 
 const MAX_EVIDENCE = 8 << 20;
 /** A smaller document is sent along, so that the server can check its type. */
@@ -30,8 +30,9 @@ export function evidencePage({ session }) {
     if (!evidence) return;
     fill(result, h('div', { class: 'loading' }, 'Checking…'));
     const ask = async () => {
-      if (evidence.size > MAX_EVIDENCE) throw new Error('This file is too large to be evidence. Is it the document?');
-      return report(await session.post('/api/evidence', { evidence: await evidence.text(), document: document && (await describe(document)) }));
+      const text = evidence.size <= MAX_EVIDENCE && decoded(new Uint8Array(await evidence.arrayBuffer()));
+      if (!text) throw new Error('This file is not evidence: it is empty, too large or not text. Is it the document or the signature?');
+      return report(await session.post('/api/evidence', { evidence: text, document: document && (await describe(document)) }));
     };
     const shown = await ask().catch(errorNotice);
     if (mine === turn) fill(result, shown);
