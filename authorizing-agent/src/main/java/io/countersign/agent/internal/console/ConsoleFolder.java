@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -120,6 +121,17 @@ public final class ConsoleFolder {
         .filter(account -> !isMarked(account.name()))
         .map(account -> entry(account, account.consented() || released(account).isPresent()))
         .toList();
+  }
+
+  /** Returns the device of each approver who has an account or an open invitation, by name. */
+  public Map<String, String> approvers(Instant now) {
+    Map<String, String> devices = new TreeMap<>();
+    files.all(INVITATION, Invitation.class).stream()
+        .filter(one -> one.until() > now.getEpochSecond())
+        .forEach(one -> devices.put(one.name(), one.device()));
+    list().forEach(one -> devices.put(one.name(), one.device()));
+    devices.values().removeIf(String::isEmpty);
+    return devices;
   }
 
   private static Entry entry(Account account, boolean consented) {

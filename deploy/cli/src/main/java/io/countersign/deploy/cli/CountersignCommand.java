@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli;
 
 import io.countersign.deploy.cli.internal.admin.AdminCommands;
+import io.countersign.deploy.cli.internal.agent.AgentCommands;
 import io.countersign.deploy.cli.internal.audit.AuditCommands;
 import io.countersign.deploy.cli.internal.backup.BackupCommand;
 import io.countersign.deploy.cli.internal.backup.RestoreCommand;
@@ -112,6 +113,7 @@ public final class CountersignCommand implements Runnable {
                   BackupCommand.class,
                   RestoreCommand.class,
                   NodeCommands.class,
+                  AgentCommands.class,
                   TokenCommands.class,
                   TimestampCommands.class,
                   SatelliteCommands.class,

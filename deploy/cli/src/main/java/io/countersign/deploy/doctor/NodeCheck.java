@@ -105,6 +105,9 @@ final class NodeCheck {
       if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {
         coordinator.database().map(part -> database(part, ring)).ifPresent(parts::add);
       }
+      if (config.part() instanceof NodeConfig.AgentsPart agents) {
+        ConsoleCheck.of(config.node(), agents.console(), ring).ifPresent(parts::add);
+      }
       parts.add(log(config, ring));
     } catch (ConfigException e) {
       problems("keys", e);

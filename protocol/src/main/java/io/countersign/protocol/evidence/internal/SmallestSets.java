@@ -133,6 +133,18 @@ public record SmallestSets(
         .findFirst();
   }
 
+  /** Returns true if a node could sign alone once it also has the cards of these approvers. */
+  public static boolean couldSignAlone(
+      Configuration content, KeyRecord key, String node, List<Approver> more) {
+    List<Approver> own =
+        Stream.concat(
+                hosted(content, approvers(content, key.name()), node::equals).stream(),
+                more.stream())
+            .filter(one -> one.node().equals(node))
+            .toList();
+    return new CoverSearch(key.threshold(), quorums(content, key), own).sole().isPresent();
+  }
+
   private static Map<String, Integer> quorums(Configuration content, KeyRecord key) {
     Map<String, Integer> quorums = new HashMap<>();
     Roster.of(content).devices(key).forEach(d -> quorums.put(d, content.quorum(key, d)));

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.demo;
 
 import io.countersign.deploy.ceremony.RingMaking;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.ring.NewRingOptions;
 import io.countersign.deploy.cli.internal.ring.Readiness;
 import io.countersign.deploy.cli.internal.session.Session;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Parameters;
           + " mode, and signs again after killing devices. It leaves only FILE.sig and"
           + " FILE.public.pem.",
       "Example: countersign demo README.md",
+      "Example: countersign demo README.md --console",
       "Exit codes: 0 every step worked; 1 local error; 2 a step failed."
     },
     mixinStandardHelpOptions = true)
@@ -58,6 +60,11 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(names = "--force", description = "Replace FILE.sig and FILE.public.pem.")
   private boolean force;
+
+  @Option(
+      names = "--console",
+      description = "Approve FILE yourself, in a browser on this machine. No device is killed.")
+  private boolean console;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -76,10 +83,14 @@ public final class DemoCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  private static void run(DemoFiles files, Path home, RingPlan plan, Cleanup cleanup, Stages stages)
+  private void run(DemoFiles files, Path home, RingPlan plan, Cleanup cleanup, Stages stages)
       throws IOException, InterruptedException {
     stages.begin("== 1. creating a temporary ring in " + home);
     RingFolder ring = cleanup.made(() -> make(home, plan, stages));
+    Optional<ConsoleVisit> visit =
+        console
+            ? Optional.of(new ConsoleVisit(RingOptions.of(home, RING, true)))
+            : Optional.empty();
     Supervisor supervisor =
         new Supervisor(ring, new JavaCommand(true).with(Compilers.brief), stages::detail);
     try (Session session = Session.open(ring)) {
@@ -88,8 +99,12 @@ public final class DemoCommand implements Callable<Integer> {
       cleanup.supervise(supervisor);
       supervisor.start();
       new Readiness(session.api(), stages::detail).await(List.of(), START);
-      new DemoSteps(session, ring, files, stages).run();
+      if (visit.isEmpty()) {
+        new DemoSteps(session, ring, files, stages).run();
+        return;
+      }
     }
+    visit.get().run(files, stages);
   }
 
   private static RingFolder make(Path home, RingPlan plan, Stages stages)

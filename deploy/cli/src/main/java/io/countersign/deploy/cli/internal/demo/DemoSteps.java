@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import java.util.List;
  */
 final class DemoSteps {
   private static final Duration WAIT = Duration.ofMinutes(2);
+  private static final Duration PERSON_WAIT = Duration.ofHours(12);
   private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
   /** Number of short waits that give the coordinator time to notice the dead devices. */
@@ -61,13 +63,27 @@ final class DemoSteps {
     }
     Console.say(
         "   both modes gave the same " + parallel.length() + " bytes: one key, one signature");
-    files.output(files.signature()).write(parallel);
+    write(parallel);
+    loseDevices(parallel);
+    stages.finish();
+    verify(7);
+  }
+
+  /** Signs once a person has approved in the web console. */
+  void runApproved(String person, URI console) throws IOException, InterruptedException {
+    Console.say(
+        "== 5. %s waits for you: sign in as %s at %s, and approve it"
+            .formatted(name(), person, console));
+    write(signed(sign("parallel", name(), PERSON_WAIT)));
+    stages.finish();
+    verify(6);
+  }
+
+  private void write(Octets signature) throws InterruptedException {
+    files.output(files.signature()).write(signature);
     files
         .output(files.publicKey())
         .write(Octets.of(PublicKeyFile.pem(key).getBytes(StandardCharsets.US_ASCII)));
-    loseDevices(parallel);
-    stages.finish();
-    verify();
   }
 
   private void loseDevices(Octets expected) throws IOException, InterruptedException {
@@ -134,7 +150,7 @@ final class DemoSteps {
     stages.detail("killed " + device);
   }
 
-  private void verify() throws IOException, InterruptedException {
+  private void verify(int step) throws IOException, InterruptedException {
     String[] command = {
       "openssl",
       "dgst",
@@ -145,7 +161,7 @@ final class DemoSteps {
       DemoFiles.argument(files.signature()),
       DemoFiles.argument(files.file())
     };
-    Console.say("== 7. verifying the signature with OpenSSL:");
+    Console.say("== " + step + ". verifying the signature with OpenSSL:");
     Console.print(Shell.line(command));
     Process openssl;
     try {

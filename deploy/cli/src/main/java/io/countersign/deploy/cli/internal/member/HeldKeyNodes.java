@@ -102,7 +102,7 @@ public final class HeldKeyNodes {
     return HeldAt.of(ring, node, at.toString());
   }
 
-  private Node named(String node) {
+  Node named(String node) {
     RingFolder folder = options.existing();
     if (!has(node)) {
       if (folder.nodeNames().contains(node)) {
@@ -131,7 +131,7 @@ public final class HeldKeyNodes {
     ConfigureCommand.restart(options.node(node.name()));
   }
 
-  private static void await(String node, Endpoint at) throws InterruptedException {
+  static void await(String node, Endpoint at) throws InterruptedException {
     long end = System.nanoTime() + START.toNanos();
     while (true) {
       try (Socket probe = new Socket()) {

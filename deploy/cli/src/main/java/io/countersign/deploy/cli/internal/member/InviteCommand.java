@@ -1,20 +1,14 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.OutputFile;
-import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.internal.HeldFiles;
 import io.countersign.deploy.client.internal.Invitation;
-import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -35,8 +29,6 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 public final class InviteCommand implements Callable<Integer> {
-  private static final int MAX_DAYS = 90;
-
   @Mixin private RingOptions options = new RingOptions();
 
   @Parameters(index = "0", paramLabel = "NODE", description = "An agents' node on this machine.")
@@ -45,13 +37,7 @@ public final class InviteCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "NAME", description = "The approver's name.")
   private String name = "";
 
-  @Option(
-      names = "--days",
-      paramLabel = "DURATION",
-      defaultValue = "7d",
-      converter = DurationConverter.Days.class,
-      description = "Validity of the invitation (default: 7d; a bare number is days).")
-  private Duration validity = Duration.ZERO;
+  @Mixin private InvitationTerm term = new InvitationTerm();
 
   @Option(
       names = {"-o", "--output"},
@@ -64,14 +50,7 @@ public final class InviteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (!Name.isValid(name)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "'" + Name.printable(name) + "' is not 1 to 32 of a-z, 0-9 and '-'");
-    }
-    if (validity.toMinutes() < 1 || validity.compareTo(Duration.ofDays(MAX_DAYS)) > 0) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "--days must be from a minute to " + MAX_DAYS + " days");
-    }
+    Instant until = term.until(name);
     OutputFile file =
         OutputFile.of(
                 output.isEmpty() ? OutputFile.derived(name + ".invitation") : output,
@@ -79,7 +58,6 @@ public final class InviteCommand implements Callable<Integer> {
                 List.of())
             .apartFromJson(options.json());
     file.requireReplaceable(content -> false);
-    Instant until = Clock.systemUTC().instant().plus(validity).truncatedTo(ChronoUnit.SECONDS);
     Invitation invitation = new HeldKeyNodes(options).invite(node, name, until);
     file.writePrivately(Octets.of(HeldFiles.encode(invitation)));
     if (options.json()) {

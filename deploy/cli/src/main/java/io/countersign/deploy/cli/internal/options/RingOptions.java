@@ -44,6 +44,15 @@ public final class RingOptions {
     json
   }
 
+  /** Returns options for a step of another command, with text output. */
+  public static RingOptions of(Path home, String ring, boolean nonInteractive) {
+    RingOptions options = new RingOptions();
+    options.home = home;
+    options.ring = ring;
+    options.nonInteractive = nonInteractive;
+    return options;
+  }
+
   public String ring() {
     if (!Name.isValid(ring)) {
       throw new CommandFailure(

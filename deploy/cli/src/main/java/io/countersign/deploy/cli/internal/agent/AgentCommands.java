@@ -1,0 +1,106 @@
+package io.countersign.deploy.cli.internal.agent;
+
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.member.ConsoleNodes;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign agent}: the accounts of the web consoles on this machine. */
+@Command(
+    name = "agent",
+    description = {
+      "Manage the people who use the web console.",
+      "Run these commands on the machine of the agents' node that serves the console. See"
+          + " docs/console.md."
+    },
+    subcommands = {
+      AgentInviteCommand.class,
+      AgentConsentCommand.class,
+      AgentCommands.ListCommand.class,
+      AgentCommands.EraseCommand.class
+    },
+    mixinStandardHelpOptions = true)
+public final class AgentCommands {
+  private AgentCommands() {}
+
+  @Command(
+      name = "list",
+      description = {
+        "List the console's accounts, and what each waits for.",
+        "Example: countersign agent list",
+        "Exit codes: 0 listed; 1 usage or local error."
+      },
+      mixinStandardHelpOptions = true)
+  static final class ListCommand implements Callable<Integer> {
+    @Mixin private RingOptions options = new RingOptions();
+
+    @Override
+    public Integer call() throws IOException {
+      List<Account> accounts = Account.all(new ConsoleNodes(options));
+      if (options.json()) {
+        Console.json(Map.of("accounts", accounts.stream().map(Account::view).toList()));
+      } else if (accounts.isEmpty()) {
+        Console.say("nobody has enrolled here: start with 'countersign agent invite NAME'");
+      } else {
+        accounts.forEach(account -> Console.print(account.line()));
+      }
+      return ExitCode.DONE.code();
+    }
+  }
+
+  @Command(
+      name = "erase",
+      description = {
+        "Erase a person's stored key and second factors.",
+        "It also ends their open invitations. It changes no record: use 'countersign admin"
+            + " revoke' for that, which erases the account too.",
+        "Example: countersign agent erase ada",
+        "Exit codes: 0 erased; 1 usage or local error."
+      },
+      mixinStandardHelpOptions = true)
+  static final class EraseCommand implements Callable<Integer> {
+    @Mixin private RingOptions options = new RingOptions();
+    @Mixin private Confirmation confirmation = new Confirmation();
+
+    @Parameters(paramLabel = "NAME", description = "The person's name.")
+    private String name = "";
+
+    @Option(names = "--node", paramLabel = "NODE", description = "Erase only at this node.")
+    private Optional<String> node = Optional.empty();
+
+    @Override
+    public Integer call() throws IOException {
+      List<ConsoleNodes.Node> nodes = new ConsoleNodes(options).serving(node);
+      confirmation.require(
+          List.of("The stored key of " + name + " will be erased, and cannot be restored."),
+          options.isNonInteractive());
+      List<ConsoleNodes.Node> erased = nodes.stream().filter(at -> at.store().erase(name)).toList();
+      if (erased.isEmpty()) {
+        throw Account.unknown(name);
+      }
+      List<String> names = erased.stream().map(ConsoleNodes.Node::name).toList();
+      if (options.json()) {
+        Console.json(Map.of("name", name, "nodes", names));
+      }
+      Console.say(name + " is erased at " + String.join(" and ", names));
+      for (ConsoleNodes.Node at : erased) {
+        if (at.ring().servedAt(at.name()).contains(name)) {
+          Console.say(
+              "the record still lists the key: invite %s again, or run 'countersign admin revoke %s'"
+                  .formatted(name, name));
+        }
+      }
+      return ExitCode.DONE.code();
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.countersign.deploy.cli.internal.agent;
+
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.member.ConsoleNodes;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.policy.Names;
+import io.countersign.deploy.cli.internal.policy.PersonChange;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign agent consent}: releases a registration, and leads on to the record. */
+@Command(
+    name = "consent",
+    description = {
+      "Release an enrolment with the person's consent phrase.",
+      "It reads the phrase from standard input, and writes NAME.enrol or proposes the record. Run"
+          + " it again after the person has made a new key pair; that needs no phrase.",
+      "Example: countersign agent consent ada --propose",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+final class AgentConsentCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
+
+  @Parameters(paramLabel = "NAME", description = "The person's name.")
+  private String name = "";
+
+  @Option(
+      names = "--node",
+      paramLabel = "NODE",
+      description = "The node, if the person has enrolled at several.")
+  private Optional<String> node = Optional.empty();
+
+  @Option(
+      names = "--propose",
+      description =
+          "Propose the record at once, with the invitation's device. It needs a requester on this"
+              + " machine, as in a local ring.")
+  private boolean propose;
+
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      split = ",",
+      description = "With --propose: the keys that a new person approves for (default: all).")
+  private List<String> keys = new ArrayList<>();
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description = "The enrolment file (default: NAME.enrol).")
+  private String output = "";
+
+  @Option(names = "--force", description = "Overwrite the output.")
+  private boolean force;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (propose ? !output.isEmpty() : !keys.isEmpty()) {
+      throw Names.mistake("--key goes only with --propose, and --output only without it");
+    }
+    Account account = Account.named(new ConsoleNodes(options).serving(node), name);
+    if (!account.entry().consented()) {
+      account =
+          new Account(
+              account.node(), account.ring(), account.node().store().consent(name, phrase()));
+      Console.say("the phrase is right, and " + name + " can sign in");
+    }
+    // No consent phrase vouches for a later key pair.
+    Console.say(
+        "the page of %s must show these words: %s".formatted(name, account.enrolment().words()));
+    if (account.entry().viewer()) {
+      if (options.json()) {
+        Console.json(account.view());
+      }
+      Console.say(name + " is a viewer, and needs no record");
+      return ExitCode.DONE.code();
+    }
+    return propose ? propose(account) : write(account);
+  }
+
+  private String phrase() throws IOException {
+    if (!options.isNonInteractive()) {
+      Console.say("Have " + name + " tell you the consent phrase in person or by phone. Type it:");
+    }
+    String phrase = WordsPrompt.answers(false).readLine();
+    if (phrase == null || phrase.isBlank()) {
+      throw Names.mistake("the consent phrase is missing: give it on standard input");
+    }
+    return phrase;
+  }
+
+  private int propose(Account account) throws IOException, InterruptedException {
+    EnrolmentFile file = account.enrolment();
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      return updater.apply(
+          ring -> PersonChange.enrol(ring, file, account.entry().device(), keys),
+          name + " can approve in the console");
+    }
+  }
+
+  private int write(Account account) throws InterruptedException {
+    EnrolmentFile enrolment = account.enrolment();
+    OutputFile file =
+        OutputFile.of(
+                output.isEmpty() ? OutputFile.derived(name + ".enrol") : output,
+                OutputFile.Existing.forced(force),
+                List.of())
+            .apartFromJson(options.json());
+    Octets text = Octets.of(enrolment.text().getBytes(StandardCharsets.US_ASCII));
+    file.write(text, text::equals);
+    if (options.json()) {
+      Console.json(Map.of("name", name, "output", file.toString(), "words", enrolment.words()));
+    }
+    Console.say("wrote " + file);
+    Console.say(
+        "%s counts once a record lists the key. Next: countersign admin %s"
+            .formatted(
+                name,
+                account.ring().agent(name).isPresent()
+                    ? Shell.line("replace-card", file.toString())
+                    : Shell.line(
+                        "add-agent", file.toString(), "--device", account.entry().device())));
+    return ExitCode.DONE.code();
+  }
+}

@@ -1,0 +1,143 @@
+package io.countersign.deploy.cli.internal.agent;
+
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.member.ConsoleNodes;
+import io.countersign.deploy.cli.internal.member.InvitationTerm;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.policy.Names;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign agent invite}: prints a one-time link to a node's web console. */
+@Command(
+    name = "invite",
+    description = {
+      "Print a one-time link to enrol in a browser.",
+      "In a local ring, it switches a node's console on. If no node may serve the person, it"
+          + " first proposes a record that adds one.",
+      "Example: countersign agent invite ada --device amber",
+      "Example: countersign agent invite audit --viewer",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+final class AgentInviteCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private InvitationTerm term = new InvitationTerm();
+  @Mixin private ChangeOptions change = new ChangeOptions();
+
+  @Parameters(paramLabel = "NAME", description = "The person's name in the ring.")
+  private String name = "";
+
+  @Option(names = "--device", paramLabel = "DEVICE", description = "The device to serve, or all.")
+  private String device = "";
+
+  @Option(
+      names = "--viewer",
+      description = "Invite an operator or auditor, who can read but never approves.")
+  private boolean viewer;
+
+  @Option(
+      names = "--node",
+      paramLabel = "NODE",
+      description = "The agents' node that serves the console (default: a suitable one here).")
+  private Optional<String> node = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Instant until = term.until(name);
+    if (viewer != device.isEmpty()) {
+      throw Names.mistake("give either --device for an approver, or --viewer");
+    }
+    ConsoleNodes nodes = new ConsoleNodes(options);
+    Ring ring = nodes.ring();
+    requireFreeName(ring);
+    List<String> devices = viewer ? List.of() : Names.devices(ring, List.of(device));
+    Optional<String> chosen = choose(nodes, new Placement(ring, name, devices));
+    String host = chosen.orElseGet(() -> ConsoleNodes.unusedName(ring));
+    if (chosen.isEmpty()) {
+      Console.say("no agents' node here may serve " + name + ", so the ring gets " + host);
+      int exit = nodes.add(host, change);
+      if (exit != ExitCode.DONE.code()) {
+        if (options.json()) {
+          Console.json(Map.of("exit", exit, "node", host));
+        }
+        return exit;
+      }
+    }
+    ConsoleNodes.Node at = nodes.started(host);
+    String link = at.invite(at.url(), name, devices.size() == 1 ? devices.get(0) : device, until);
+    if (options.json()) {
+      Console.json(Map.of("node", host, "name", name, "link", link, "until", until.toString()));
+    } else {
+      Console.print(link);
+    }
+    Console.say(
+        "give this link to %s privately; it works once, until %s. When they tell you their consent phrase, run: countersign agent consent %s"
+            .formatted(name, until, name));
+    if (at.isSelfSigned()) {
+      Console.say(
+          "browsers warn of this node's self-signed certificate. On this machine, run 'countersign console --node %s', and put its address before the link's '#'"
+              .formatted(host));
+    }
+    return ExitCode.DONE.code();
+  }
+
+  /** A person of the ring may be invited again, for a key that replaces their card. */
+  private void requireFreeName(Ring ring) {
+    Optional<Ring.Agent> known = ring.agent(name);
+    boolean isPerson =
+        ring.policy().person(name).isPresent() && ring.policy().delegations().role(name).isEmpty();
+    if (ring.party(name).isPresent()
+        || known.filter(agent -> viewer || !isPerson || agent.revoked()).isPresent()) {
+      throw Names.refused("the ring already uses the name " + name + ": choose another");
+    }
+  }
+
+  /** Returns the node for the person, or empty if a local ring has to get a new one. */
+  private Optional<String> choose(ConsoleNodes nodes, Placement placement) throws IOException {
+    boolean mayAdd = node.isEmpty() && nodes.isLocalRing();
+    List<ConsoleNodes.Node> candidates =
+        node.isPresent()
+            ? List.of(nodes.named(node.get()))
+            : mayAdd ? nodes.all() : nodes.serving(node);
+    String refusal =
+        "no agents' node on this machine has a console: run 'countersign node configure NODE --console URL', and restart the node";
+    for (ConsoleNodes.Node one :
+        candidates.stream()
+            .filter(one -> !placement.ring().revokes(one.name()))
+            .sorted(
+                Comparator.comparing((ConsoleNodes.Node one) -> one.console().isEmpty())
+                    .thenComparing(one -> !placement.isNear(one.name())))
+            .toList()) {
+      Optional<String> key =
+          placement.exposedKey(
+              one.name(),
+              one.console().isEmpty()
+                  ? Map.of()
+                  : one.store().approvers(Clock.systemUTC().instant()));
+      if (key.isEmpty()) {
+        return Optional.of(one.name());
+      }
+      refusal =
+          "with %s, %s alone could sign with key %s, because a console could steal the keys that it serves: name another --device, or invite %s at another agents' node"
+              .formatted(name, one.name(), key.get(), name);
+    }
+    if (mayAdd) {
+      return Optional.empty();
+    }
+    throw Names.refused(refusal);
+  }
+}

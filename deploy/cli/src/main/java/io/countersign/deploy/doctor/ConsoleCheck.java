@@ -1,0 +1,61 @@
+package io.countersign.deploy.doctor;
+
+import io.countersign.agent.internal.console.ConsoleFolder;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares the accounts of a node's web console with the people whom the record lists there. */
+final class ConsoleCheck {
+  private static final String SUBJECT = "console";
+
+  private ConsoleCheck() {}
+
+  /** Returns nothing for a node that neither has a console nor needs one. */
+  static Optional<Diagnosis> of(String node, Optional<NodeConfig.Console> console, Ring ring) {
+    List<String> served = ring.servedAt(node);
+    if (console.isPresent()) {
+      return Optional.of(accounts(console.get(), served));
+    }
+    return served.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Diagnosis.wrong(
+                SUBJECT,
+                "is off, so %s cannot sign in: run 'countersign node configure %s --console URL'"
+                    .formatted(String.join(", ", served), node)));
+  }
+
+  private static Diagnosis accounts(NodeConfig.Console console, List<String> served) {
+    List<ConsoleFolder.Entry> accounts;
+    try {
+      accounts = new ConsoleFolder(console.folder()).list();
+    } catch (EvidenceException | UncheckedIOException e) {
+      return Diagnosis.wrong(SUBJECT, console.folder() + " cannot be read: " + e.getMessage());
+    }
+    List<String> names = accounts.stream().map(ConsoleFolder.Entry::name).toList();
+    List<String> missing = served.stream().filter(name -> !names.contains(name)).toList();
+    if (!missing.isEmpty()) {
+      return Diagnosis.wrong(
+          SUBJECT,
+          "has no key of %s, whom the record lists: run 'countersign agent invite' or 'countersign admin revoke'"
+              .formatted(String.join(", ", missing)));
+    }
+    List<String> waiting =
+        accounts.stream()
+            .filter(one -> !one.consented() || !(one.viewer() || served.contains(one.name())))
+            .map(ConsoleFolder.Entry::name)
+            .toList();
+    return waiting.isEmpty()
+        ? Diagnosis.good(SUBJECT, "at " + console.url() + "; accounts: " + accounts.size())
+        : Diagnosis.of(
+            SUBJECT,
+            Verdict.NOTE,
+            "the enrolment of %s is unfinished: see 'countersign agent list'"
+                .formatted(String.join(", ", waiting)));
+  }
+}
