@@ -114,6 +114,24 @@ export async function signIn(person, url) {
   await reach(page, page.getByRole('button', { name: 'Sign out' }));
 }
 
+/** Waits until the inbox lists a request with this text, and opens its sheet. `look` is called in between. */
+export async function openRequest({ page }, text, look = () => {}) {
+  await page.getByRole('navigation').getByRole('link', { name: 'Inbox' }).click();
+  const row = page.locator('.requests').getByRole('link', { name: text }).filter({ has: page.getByRole('img', { name: 'Verified', exact: true }) });
+  await row.waitFor();
+  await look();
+  await row.click();
+  await page.getByRole('heading', { name: 'Your decision' }).waitFor();
+}
+
+/** Approves the request whose sheet is open, or refuses it if a reason is given. */
+export async function decide({ page }, reason) {
+  await press(page, reason ? 'Refuse' : 'Approve');
+  if (reason) await page.getByLabel('Reason').fill(reason);
+  await press(page, reason ? 'Sign the refusal' : 'Sign the approval');
+  await reach(page, page.getByText(`You ${reason ? 'refused' : 'approved'} this request`));
+}
+
 export async function signOut({ page }) {
   await press(page, 'Sign out');
   await page.getByText('You have signed out.').waitFor();

@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# Two people take over a ring in real Chromium: web/console.spec.js. Needs Node 20.19 or later, and chromium or $CHROMIUM.
+# With SCREENSHOTS=FOLDER, it keeps a picture of each page that it checks.
+# shellcheck source=deploy/acceptance/lib.sh
+. "$(dirname "$0")/lib.sh"
+web=$root/deploy/acceptance/web
+[[ -d $web/node_modules/playwright-core ]] || npm ci --prefix "$web" --ignore-scripts --no-audit --no-fund
+cd "$work"
+
+"$countersign" up --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 0 --wait 300 >up.log 2>&1 || fail "up: $(cat up.log)"
+COUNTERSIGN=$countersign node "$web/console.spec.js" || fail "console.spec.js"

@@ -1,0 +1,161 @@
+// The console with a real ring, which console.sh starts. It works in the current directory.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { run, start, stopAll } from './commands.js';
+import { axe, decide, enrol, launch, newPerson, openRequest, signIn, signOut } from './people.js';
+import { detector, stored, watchSecrets } from './secrets.js';
+
+const RELEASE = 'SHA256SUMS';
+const UNWANTED = 'install.sh';
+const WAIT = ['--wait', '240'];
+
+const say = (text) => console.log(`   ${Math.round(performance.now() / 1000)} s: ${text}`);
+const findings = [];
+
+/** Checks the accessibility of the page as it is now. */
+async function look({ page }, name) {
+  findings.push(...(await axe(page)).map((finding) => `${name}: ${finding}`));
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`) });
+}
+
+async function invite(person) {
+  const { link, node } = JSON.parse(await run('agent', 'invite', person.name, '--device', 'all', '--format', 'json'));
+  Object.assign(person, { link, node, url: new URL(link).origin });
+}
+
+async function register(person, lookAt) {
+  await watchSecrets(person);
+  const { consentPhrase, words } = await enrol(person, person.link, (step) => lookAt.includes(step) && look(person, step));
+  const consent = start('agent', 'consent', person.name);
+  consent.type(consentPhrase);
+  assert((await consent.exits(0)).output.includes(words), `the terminal lacks the page's words: ${consent.output}`);
+}
+
+async function refusesReplay(person) {
+  await person.page.goto('about:blank');
+  await person.page.goto(person.link);
+  await person.page.getByRole('heading', { name: 'This invitation cannot be used' }).waitFor();
+}
+
+/** Another site of this test submits a form to the console. */
+async function refusesOtherSite(browser, url) {
+  const form = `<form method="post" action="${url}/api/store"><button>Send</button></form>`;
+  const site = createServer((_, answer) => answer.setHeader('Content-Type', 'text/html').end(form)).listen(0, '127.0.0.1').unref();
+  await once(site, 'listening');
+  const { page } = await newPerson(browser, 'visitor');
+  await page.goto(`http://127.0.0.1:${site.address().port}/`);
+  const [answer] = await Promise.all([page.waitForResponse(`${url}/api/store`), page.getByRole('button').click()]);
+  assert.deepEqual([answer.status(), (await answer.json()).code], [403, 'cross-site']);
+  await page.context().close();
+}
+
+async function lockKey(people) {
+  const change = start('admin', 'key-settings', 'main', '--unlock', 'request', '--yes', ...WAIT);
+  for (const person of people) {
+    await openRequest(person, 'Key swa');
+    await person.page.getByText(/unlock.*request/).first().waitFor();
+    if (person === people[0]) await look(person, 'record');
+    await decide(person);
+  }
+  await change.exits(0);
+}
+
+async function approveRelease(people) {
+  const digest = (name) => execFileSync('openssl', ['dgst', '-sha256', '-r'], { input: name }).toString().slice(0, 64);
+  const packages = ['amd64.deb', 'arm64.deb', 'src.tar.gz'].map((end) => `example-2.4.0-${end}`);
+  writeFileSync(RELEASE, packages.map((name) => `${digest(name)}  ${name}\n`).join(''));
+  const signing = start('sign', RELEASE, ...WAIT);
+  for (const person of people) {
+    await openRequest(person, RELEASE, () => person === people[0] && look(person, 'inbox'));
+    await person.page.getByText('Approving also unlocks the share of key main at amber, basalt').waitFor();
+    await person.page.getByText(packages[0]).waitFor();
+    await person.page.locator('input[type=file]').setInputFiles(RELEASE);
+    await person.page.getByText('This is the document').waitFor();
+    await look(person, `sheet-${person.name}`);
+    assert(!existsSync(`${RELEASE}.sig`), `signed without ${person.name}`);
+    await decide(person);
+  }
+  await signing.exits(0);
+  writeFileSync('main.pem', await run('key', 'public', 'main'));
+  execFileSync('openssl', ['dgst', '-sha256', '-verify', 'main.pem', '-signature', `${RELEASE}.sig`, RELEASE]);
+}
+
+async function refuseAnother(person) {
+  writeFileSync(UNWANTED, 'echo unreviewed\n');
+  const signing = start('sign', UNWANTED, ...WAIT);
+  await openRequest(person, UNWANTED);
+  await decide(person, 'Nobody has reviewed this script');
+  assert.match((await signing.exits(3)).output, /Nobody has reviewed this script/);
+  assert(!existsSync(`${UNWANTED}.sig`));
+}
+
+async function readPages(person) {
+  for (const [title, text] of [['Ring', 'basalt'], ['Requests', RELEASE], ['History', 'ada']]) {
+    await person.page.getByRole('navigation').getByRole('link', { name: title }).click();
+    await person.page.getByRole('heading', { level: 1, name: title }).waitFor();
+    await person.page.getByRole('main').getByText(text).filter({ visible: true }).first().waitFor();
+    await look(person, title.toLowerCase());
+  }
+}
+
+async function leavesNoSecret(people) {
+  const home = process.env.COUNTERSIGN_HOME;
+  const files = readdirSync(home, { recursive: true }).map((name) => join(home, name))
+    .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
+  for (const person of people) {
+    assert(files.some((path) => path.endsWith(`${person.name}.account`)), 'the search misses the key store');
+    const found = detector(person);
+    for (const path of files.filter(existsSync)) assert.deepEqual(found(readFileSync(path)), [], path);
+    for (const request of person.requests) {
+      assert([person.url, person.local].includes(new URL(request.url()).origin), `a request left the console: ${request.url()}`);
+      const head = Buffer.from(request.url() + JSON.stringify(request.headers()));
+      assert.deepEqual(found(Buffer.concat([head, request.postDataBuffer() ?? Buffer.of()])), [], request.url());
+    }
+    assert(person.sealed.some((call) => call.includes('/sign-in')), 'the search misses the sealed calls');
+    assert.deepEqual(person.sealed.flatMap(found), [], 'inside a sealed call');
+    assert.deepEqual(await stored(person.page), []);
+    await signOut(person);
+    assert.deepEqual(await stored(person.page), []);
+    assert.deepEqual(person.problems, []);
+  }
+}
+
+const browser = await launch();
+const ada = await newPerson(browser, 'ada', { passkey: true });
+const bo = await newPerson(browser, 'bo', { colorScheme: 'dark' });
+const people = [ada, bo];
+try {
+  for (const person of people) await invite(person);
+  assert.notEqual(ada.node, bo.node, 'one node would serve both quorums');
+  await Promise.all([register(ada, ['pass-phrase', 'consent']), register(bo, ['authenticator-app'])]);
+  say('ada enrolled with a passkey and bo with TOTP, at two nodes');
+
+  const handover = run('admin', 'add-agent', 'ada.enrol', 'bo.enrol', '--device', 'all', '--revoke-machines', '--accept-enrolments', '--yes', ...WAIT);
+  const local = start('console', '--node', bo.node);
+  await Promise.all([handover, refusesReplay(bo).then(() => refusesOtherSite(browser, ada.url))]);
+  say('a used invitation and a cross-site request were refused');
+
+  bo.local = await local.says(/http:\/\/localhost:\d+/);
+  await Promise.all([signIn(ada, ada.url), signIn(bo, bo.local)]);
+  await lockKey(people);
+  say("ada at her node, and bo through 'countersign console', approved a record that locks key main");
+  await approveRelease(people);
+  say('their approvals unlocked the shares, and OpenSSL verified the release');
+  await refuseAnother(ada);
+  say("ada refused another file, and its requester got her reason");
+
+  await readPages(ada);
+  await leavesNoSecret(people);
+  assert.deepEqual(findings, []);
+  say('no pass phrase or clear key in the requests or on disk, nothing in browser storage, no finding of axe-core');
+} catch (error) {
+  for (const { name, page, problems } of people) console.error(`The page of ${name}:`, await page.locator('body').innerText(), problems);
+  throw error;
+} finally {
+  stopAll();
+  await browser.close();
+}
