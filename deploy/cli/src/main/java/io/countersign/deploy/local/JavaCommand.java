@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
  * sharing (CDS) archive.
  */
 public final class JavaCommand implements NodeCommand {
+  /** In megabytes. A console relays documents and inboxes for many pages at once. */
+  private static final int CONSOLE_HEAP = 256;
+
   /** System property with the path of the CDS archive, if any. Set by {@code bin/countersign}. */
   public static final String ARCHIVE_PROPERTY = "countersign.archive";
 
@@ -68,9 +71,10 @@ public final class JavaCommand implements NodeCommand {
   @Override
   public Process start(RingFolder.NodeFolder node) throws IOException {
     Role role = node.role().orElse(Role.DEVICE);
-    List<String> command = new ArrayList<>(java(heapMegabytes(role)));
+    int heap = node.servesConsole() ? CONSOLE_HEAP : heapMegabytes(role);
+    List<String> command = new ArrayList<>(java(heap));
     command.addAll(1, compilers.options(role, inUse(node.engine())));
-    command.addAll(collecting(heapMegabytes(role)));
+    command.addAll(collecting(heap));
     command.add("-Dcountersign.run=" + node.run());
     command.add("-D" + LOG_FORM + "=" + System.getProperty(LOG_FORM, "text"));
     command.addAll(List.of(MAIN, "node", "run", "--conf", node.config().toString()));

@@ -145,6 +145,7 @@ public record RingFolder(Path path) {
    */
   public record NodeFolder(Path path) {
     private static final Pattern ROLE = Pattern.compile("role\\s*[=:]\\s*\"?([a-z-]+)\"?\\s*");
+    private static final Pattern CONSOLE = Pattern.compile("\\s*(console)\\s*[{=:.].*");
     private static final Pattern ENGINE =
         Pattern.compile(".*\\bengine\\s*[=:]\\s*\"?([a-z]+)\\b.*");
 
@@ -164,6 +165,10 @@ public record RingFolder(Path path) {
     /** Returns the configured arithmetic engine, by default {@code auto}. */
     public String engine() {
       return setting(ENGINE).orElse("auto");
+    }
+
+    boolean servesConsole() {
+      return setting(CONSOLE).isPresent();
     }
 
     private Optional<String> setting(Pattern wanted) {
