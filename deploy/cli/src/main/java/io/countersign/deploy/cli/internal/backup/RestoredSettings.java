@@ -58,6 +58,11 @@ final class RestoredSettings {
       }
     } else if (node.part() instanceof NodeConfig.AgentsPart agents) {
       agents.heldKeys().ifPresent(held -> requireInside(held.folder()));
+      agents.console().ifPresent(console -> requireInside(console.folder()));
+      agents
+          .console()
+          .flatMap(NodeConfig.Console::tls)
+          .ifPresent(tls -> requireInside(tls.certificate(), tls.key()));
       agents.cards().stream()
           .flatMap(card -> Stream.of(card.card(), card.pinFile()))
           .filter(file -> !file.startsWith(directory))
