@@ -1,6 +1,6 @@
 package io.countersign.deploy.config;
 
-import io.countersign.deploy.web.internal.Origin;
+import io.countersign.deploy.config.internal.Origin;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.countersign.deploy.console.internal;
 
-import io.countersign.deploy.web.internal.Origin;
+import io.countersign.deploy.config.internal.Origin;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;

@@ -127,10 +127,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       EvidenceReport report = EvidenceCheck.report(file, pin);
       SigningRequest asked = report.findings().request();
       if (document.isPresent() || signature.isPresent()) {
-        Subject subject =
-            document
-                .map(Rendering::subject)
-                .orElseGet(() -> new Subject(asked.size(), algorithm -> asked.dochash()));
+        Subject subject = document.map(Rendering::subject).orElseGet(() -> subject(asked));
         report = EvidenceCheck.report(file, pin, subject, signature);
         EvidenceLimits.require(file, report, document.flatMap(one -> one.optionalBytes("content")));
       }
@@ -147,6 +144,16 @@ record Rendering(VerifiedRecords records, int maxBytes) {
     } catch (CheckFailed e) {
       return Reply.json(new Bad(false, e.check(), String.valueOf(e.getMessage())));
     }
+  }
+
+  /** Stands for the request's own document, of which only one digest is known. */
+  private static Subject subject(SigningRequest asked) {
+    return new Subject(
+        asked.size(),
+        other ->
+            other.digestLength() == asked.dochash().length()
+                ? asked.dochash()
+                : Octets.of(new byte[other.digestLength()]));
   }
 
   private static Subject subject(Posted document) {

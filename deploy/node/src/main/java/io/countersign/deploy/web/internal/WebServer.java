@@ -103,7 +103,7 @@ public final class WebServer implements AutoCloseable {
   /**
    * Listens with TLS.
    *
-   * @param origin as {@link Origin#https} returns it
+   * @param origin spelled as a browser sends it
    * @param tls asked for each connection, so that a renewed certificate takes effect
    * @param routes the first that matches answers
    * @throws IOException if the address cannot be bound

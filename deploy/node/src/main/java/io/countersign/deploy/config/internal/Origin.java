@@ -1,4 +1,4 @@
-package io.countersign.deploy.web.internal;
+package io.countersign.deploy.config.internal;
 
 import io.countersign.protocol.evidence.Name;
 import java.net.URI;
