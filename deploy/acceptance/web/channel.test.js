@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import {
   openAnswer,
+  openChannel,
   sealCall,
   sessionKeys,
 } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/channel.js';
@@ -27,6 +28,12 @@ test('the answer of the vector opens', async () => {
     [time, answer.status, answer.contentType, answer.json()],
     [vector.time + 5, 201, 'application/json', { b: 'ü' }],
   );
+});
+
+test('a channel refuses an answer that belongs to another session', async () => {
+  const transport = async () => bytes('answer');
+  const channel = await openChannel({ ...vector, agreementKey: bytes('recipientPublic'), transport });
+  await assert.rejects(channel.call(call), { code: 'altered' });
 });
 
 test('an altered, empty or misplaced answer is refused', async () => {

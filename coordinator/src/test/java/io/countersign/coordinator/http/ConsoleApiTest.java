@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.sealed.Answer;
 import io.countersign.protocol.internal.sealed.Call;
@@ -21,6 +23,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -87,6 +90,29 @@ class ConsoleApiTest {
   }
 
   @Test
+  void aRefusalShowsInTheTimelineWithItsReason() throws Exception {
+    SignedRequest request = api.submit();
+    String id = request.id().hex();
+    long now = Instant.now().getEpochSecond();
+    Dissent dissent =
+        new Dissent(
+            1, id, "device-1", request.request().digest(), "cy", Dissent.REFUSE, "wrong tag", now);
+    String serial = RING.agent("cy").orElseThrow().serial();
+    ok(
+        call(
+            "cy",
+            "/v1/inbox/" + id + "/dissent",
+            SignedDissent.sign(dissent, serial, PEOPLE.signer("cy")).jws().text()));
+    json(api.send("/v1/requests/" + id + "/cancel", "{}", ""));
+
+    JsonNode timeline = overview("/requests/" + id).get("timeline");
+
+    assertThat(timeline.findValuesAsText("what")).containsExactly("accepted", "refused", "failed");
+    assertThat(timeline.at("/1/who").asText()).isEqualTo("cy");
+    assertThat(timeline.at("/1/detail").asText()).isEqualTo("wrong tag");
+  }
+
+  @Test
   void aSealedCallHasNoMoreRightsThanItsCard() throws Exception {
     for (String target :
         List.of("/v1/status", "/v1/overview", "/v1/sealed", "/v1/inbox/../status", "/v1/%zz")) {
@@ -122,7 +148,7 @@ class ConsoleApiTest {
 
     String id = api.submit().id().hex();
 
-    assertThat(ok(poll.get()).get("tag").asText()).isNotEqualTo(tag);
+    assertThat(ok(poll.get(40, TimeUnit.SECONDS)).get("tag").asText()).isNotEqualTo(tag);
     assertThat(ok(call("ada", "/v1/inbox?since=" + tag, "")).findValuesAsText("id")).contains(id);
   }
 
@@ -134,7 +160,7 @@ class ConsoleApiTest {
 
     take(RingChange.of(RING).revoke("di"));
 
-    assertThat(text(poll.get())).contains("call:revoked");
+    assertThat(text(poll.get(40, TimeUnit.SECONDS))).contains("call:revoked");
   }
 
   @Test

@@ -76,12 +76,22 @@ export function relay(url) {
       if (signal.aborted && signal.reason?.name !== 'TimeoutError') throw error;
       throw new ChannelError('unreachable', 'The server does not answer. Check your connection and try again.');
     }
-    if (!response.ok) {
-      const message = `The server could not pass the call on (HTTP ${response.status}). Try again in a moment.`;
-      throw new ChannelError('relay', message, response.status);
-    }
+    if (!response.ok) throw new ChannelError('relay', refusal(response.status, body), response.status);
     return body;
   };
+}
+
+/**
+ * Describes an error that was sent in clear, by the relay or by a recipient that did not open the call.
+ * @param {number} status
+ * @param {Uint8Array} body
+ */
+function refusal(status, body) {
+  try {
+    return `The call was not delivered (HTTP ${status}): ${JSON.parse(fromUtf8.decode(body)).detail.slice(0, 300)}`;
+  } catch {
+    return `The call was not delivered (HTTP ${status}). Try again in a moment.`;
+  }
 }
 
 /**
