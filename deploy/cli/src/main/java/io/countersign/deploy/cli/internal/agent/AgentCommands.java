@@ -64,7 +64,7 @@ public final class AgentCommands {
         "Erase a person's stored key and second factors.",
         "It also ends their open invitations. It changes no record: use 'countersign admin"
             + " revoke' for that, which erases the account too.",
-        "Example: countersign agent erase ada",
+        "Example: countersign agent erase uma",
         "Exit codes: 0 erased; 1 usage or local error."
       },
       mixinStandardHelpOptions = true)

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "Release an enrolment with the person's consent phrase.",
       "It reads the phrase from standard input, and writes NAME.enrol or proposes the record. Run"
           + " it again after the person has made a new key pair; that needs no phrase.",
-      "Example: countersign agent consent ada --propose",
+      "Example: countersign agent consent uma --propose",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

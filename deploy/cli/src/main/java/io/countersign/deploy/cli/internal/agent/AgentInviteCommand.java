@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "Print a one-time link to enrol in a browser.",
       "In a local ring, it switches a node's console on. If no node may serve the person, it"
           + " first proposes a record that adds one.",
-      "Example: countersign agent invite ada --device amber",
+      "Example: countersign agent invite uma --device amber",
       "Example: countersign agent invite audit --viewer",
       ChangeOptions.EXITS
     },
