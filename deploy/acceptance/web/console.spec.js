@@ -94,7 +94,7 @@ async function refuseAnother(person) {
 }
 
 async function readPages(person) {
-  for (const [title, text] of [['Ring', 'basalt'], ['Requests', RELEASE], ['History', 'ada']]) {
+  for (const [title, text] of [['Ring', 'basalt'], ['Requests', RELEASE], ['History', 'uma']]) {
     await person.page.getByRole('navigation').getByRole('link', { name: title }).click();
     await person.page.getByRole('heading', { level: 1, name: title }).waitFor();
     await person.page.getByRole('main').getByText(text).filter({ visible: true }).first().waitFor();
@@ -125,30 +125,30 @@ async function leavesNoSecret(people) {
 }
 
 const browser = await launch();
-const ada = await newPerson(browser, 'ada', { passkey: true });
-const bo = await newPerson(browser, 'bo', { colorScheme: 'dark' });
-const people = [ada, bo];
+const uma = await newPerson(browser, 'uma', { passkey: true });
+const yuri = await newPerson(browser, 'yuri', { colorScheme: 'dark' });
+const people = [uma, yuri];
 try {
   for (const person of people) await invite(person);
-  assert.notEqual(ada.node, bo.node, 'one node would serve both quorums');
-  await Promise.all([register(ada, ['pass-phrase', 'consent']), register(bo, ['authenticator-app'])]);
-  say('ada enrolled with a passkey and bo with TOTP, at two nodes');
+  assert.notEqual(uma.node, yuri.node, 'one node would serve both quorums');
+  await Promise.all([register(uma, ['pass-phrase', 'consent']), register(yuri, ['authenticator-app'])]);
+  say('uma enrolled with a passkey and yuri with TOTP, at two nodes');
 
-  const handover = run('admin', 'add-agent', 'ada.enrol', 'bo.enrol', '--device', 'all', '--revoke-machines', '--accept-enrolments', '--yes', ...WAIT);
-  const local = start('console', '--node', bo.node);
-  await Promise.all([handover, refusesReplay(bo).then(() => refusesOtherSite(browser, ada.url))]);
+  const handover = run('admin', 'add-agent', 'uma.enrol', 'yuri.enrol', '--device', 'all', '--revoke-machines', '--accept-enrolments', '--yes', ...WAIT);
+  const local = start('console', '--node', yuri.node);
+  await Promise.all([handover, refusesReplay(yuri).then(() => refusesOtherSite(browser, uma.url))]);
   say('a used invitation and a cross-site request were refused');
 
-  bo.local = await local.says(/http:\/\/localhost:\d+/);
-  await Promise.all([signIn(ada, ada.url), signIn(bo, bo.local)]);
+  yuri.local = await local.says(/http:\/\/localhost:\d+/);
+  await Promise.all([signIn(uma, uma.url), signIn(yuri, yuri.local)]);
   await lockKey(people);
-  say("ada at her node, and bo through 'countersign console', approved a record that locks key main");
+  say("uma at her node, and yuri through 'countersign console', approved a record that locks key main");
   await approveRelease(people);
   say('their approvals unlocked the shares, and OpenSSL verified the release');
-  await refuseAnother(ada);
-  say("ada refused another file, and its requester got her reason");
+  await refuseAnother(uma);
+  say("uma refused another file, and its requester got her reason");
 
-  await readPages(ada);
+  await readPages(uma);
   await leavesNoSecret(people);
   assert.deepEqual(findings, []);
   say('no pass phrase or clear key in the requests or on disk, nothing in browser storage, no finding of axe-core');
