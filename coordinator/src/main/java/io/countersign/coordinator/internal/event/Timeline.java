@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.event;
 
 import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -67,7 +69,7 @@ public record Timeline(List<Moment> moments) {
     }
     if (event instanceof RequestEvent.Dissented e) {
       String what = e.act().equals(Dissent.REFUSE) ? "refused" : "withdrawn";
-      String by = acting(SignedDissent.again(e.evidence()).acting());
+      String by = acting(() -> SignedDissent.again(e.evidence()).acting());
       String detail =
           by.isEmpty() || e.reason().isEmpty() ? by + e.reason() : by + ": " + e.reason();
       return one(e.at(), what, e.agent(), List.of(e.device()), detail);
@@ -113,12 +115,17 @@ public record Timeline(List<Moment> moments) {
                     "approved",
                     signed.approval().agent(),
                     List.of(event.device()),
-                    acting(signed.acting())))
+                    acting(signed::acting)))
         .toList();
   }
 
-  private static String acting(Optional<Acting> acting) {
-    return acting.map(Acting::text).orElse("");
+  /** Names a delegate or holder. A request must be recoverable even if this cannot be read. */
+  private static String acting(Supplier<Optional<Acting>> acting) {
+    try {
+      return acting.get().map(Acting::text).orElse("");
+    } catch (EvidenceException unreadable) {
+      return "";
+    }
   }
 
   private static List<Moment> one(
