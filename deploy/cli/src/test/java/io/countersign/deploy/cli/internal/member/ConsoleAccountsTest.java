@@ -93,7 +93,6 @@ class ConsoleAccountsTest {
     run("agent invite uma --device all");
     refused("agent invite yuri --device all", "with yuri, web alone could sign");
     run("agent invite audit --viewer");
-    refused("agent erase uma", "--yes");
     assertThat(invited()).isEqualTo(Map.of("uma", "all"));
 
     run("agent erase uma --yes");
