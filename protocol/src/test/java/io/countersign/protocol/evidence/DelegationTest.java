@@ -343,6 +343,14 @@ class DelegationTest extends PeopleRingFixture {
   }
 
   @Test
+  void aConsoleCountsWithTheRolesOfThePeopleThatItServes() {
+    take(acts.addServed(change(), "di", "agents-3", DEVICES));
+    take(policy(holders("desk", "di")));
+    take(acts.addServed(change(), "ed", "agents-3", List.of(DEVICE)));
+    refused("agents-3 alone could sign with key", policy(holders("desk", "ed")));
+  }
+
+  @Test
   void aServedKeyIsListedUntilItsCardIsReplaced() {
     refused("not an agents' node", acts.addServed(change(), "di", DEVICE, DEVICES));
     take(acts.addServed(change(), "di", "agents-3", DEVICES));

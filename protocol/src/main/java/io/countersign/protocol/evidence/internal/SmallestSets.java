@@ -1,8 +1,10 @@
 package io.countersign.protocol.evidence.internal;
 
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -77,13 +79,33 @@ public record SmallestSets(
         own.exact && held.exact);
   }
 
+  /**
+   * Returns the nodes that could approve under a registration. A node that serves a role's holder
+   * can act as the role, unless the holder approves at that device too and so counts only once.
+   */
+  private static Stream<String> trusted(
+      Configuration content, List<Approver> approvers, Approver one) {
+    Delegations all = content.policy().delegations();
+    Stream<String> throughHolders =
+        all.role(one.name()).stream()
+            .flatMap(role -> Roster.of(content).holders(role).stream())
+            .map(RingRecord.AgentEntry::name)
+            .filter(
+                holder ->
+                    approvers.stream()
+                        .noneMatch(
+                            own -> own.name().equals(holder) && own.device().equals(one.device())))
+            .flatMap(holder -> all.servedBy(holder).stream());
+    return Stream.concat(all.trustedBy(one.name()).stream(), throughHolders);
+  }
+
   /** Assigns each held or served key to the first of its nodes that matches. */
   private static List<Approver> hosted(
       Configuration content, List<Approver> approvers, Predicate<String> node) {
     return approvers.stream()
         .map(
             one ->
-                content.policy().delegations().trustedBy(one.name()).stream()
+                trusted(content, approvers, one)
                     .filter(node)
                     .findFirst()
                     .map(at -> new Approver(one.name(), one.device(), at))
@@ -118,7 +140,8 @@ public record SmallestSets(
 
   /**
    * Returns a holder who could sign alone, without searching for larger sets. A node counts with
-   * its machines, every copy of a held key, and every key that it serves to a browser.
+   * its machines, every copy of a held key, and every key that it serves to a browser, with its
+   * roles.
    */
   public static Optional<String> soleHolder(Configuration content, KeyRecord key) {
     Map<String, Integer> quorums = quorums(content, key);
@@ -126,7 +149,7 @@ public record SmallestSets(
     return Stream.concat(
             Stream.of(approvers),
             approvers.stream()
-                .flatMap(one -> content.policy().delegations().trustedBy(one.name()).stream())
+                .flatMap(one -> trusted(content, approvers, one))
                 .distinct()
                 .map(node -> hosted(content, approvers, node::equals)))
         .flatMap(view -> new CoverSearch(key.threshold(), quorums, view).sole().stream())
