@@ -4,24 +4,30 @@ import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.sealed.Answer;
+import io.countersign.protocol.internal.sealed.SealedException;
+import io.countersign.protocol.internal.sealed.SealedRecipient;
 import io.countersign.protocol.log.NodeLog;
 import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * The key store of an agents' node, without a listener (W1): the web server passes it the calls
- * that it has opened. Thread-safe; a call blocks for the disk.
+ * The key store of an agents' node, without a listener (W1): the web server relays sealed calls to
+ * it. Thread-safe; a call blocks for the disk.
  */
 public final class KeyStoreService {
   /** The maximum length of a call's body. */
   public static final int MAX_CALL_BYTES = 128 * 1024;
 
   private static final int MAX_CHAIN_CHARS = 4 * 1024 * 1024;
+  private static final Set<String> OPEN_TO_ALL = Set.of("/challenge", "/sign-out");
   private static final Pattern OVERVIEW =
       Pattern.compile("/v1/overview(/[\\w-][\\w.-]{0,127}){0,4}(\\?[\\w.~%&=:,+-]{0,1024})?");
 
@@ -56,6 +62,7 @@ public final class KeyStoreService {
   private final SecondFactors factors;
   private final SignIn signIn;
   private final Registration registration;
+  private final SealedRecipient recipient;
 
   public KeyStoreService(Parts parts) {
     this.parts = parts;
@@ -63,6 +70,9 @@ public final class KeyStoreService {
     this.factors = new SecondFactors(parts);
     this.signIn = new SignIn(parts, accounts, factors);
     this.registration = new Registration(parts, accounts, factors, signIn);
+    this.recipient =
+        new SealedRecipient(
+            parts.ring().genesis().hex(), parts.node(), parts.agreement(), parts.clock());
   }
 
   public boolean hasPasskeys() {
@@ -81,12 +91,39 @@ public final class KeyStoreService {
   }
 
   /**
-   * Answers a call from an untrusted source.
+   * Answers a sealed call from an untrusted source.
+   *
+   * @param source the caller's IP address
+   * @throws SealedException if the call cannot be opened, is a replay, or cannot be remembered
+   */
+  public byte[] serve(byte[] sealed, String source) {
+    SealedRecipient.Handler handler =
+        (opened, session) -> {
+          StoreAnswer answer = call(opened.target(), opened.body().toByteArray(), source);
+          if (!mustNotRepeat(opened.target(), answer)) {
+            recipient.forget(sealed);
+          }
+          return CompletableFuture.completedFuture(
+              new Answer(answer.status(), answer.contentType(), answer.body()));
+        };
+    return recipient.serve(sealed, handler).toCompletableFuture().join();
+  }
+
+  /**
+   * Returns false for every call that a stranger can make, so that strangers cannot fill the memory
+   * of sealed calls. A conflict can pass, so a call that met one is remembered.
+   */
+  private static boolean mustNotRepeat(String target, StoreAnswer answer) {
+    return (answer.status() == 200 || answer.status() == 409) && !OPEN_TO_ALL.contains(target);
+  }
+
+  /**
+   * Answers an opened call.
    *
    * @param target the operation, such as {@code /sign-in}
    * @param source the caller's IP address
    */
-  public StoreAnswer call(String target, byte[] json, String source) {
+  StoreAnswer call(String target, byte[] json, String source) {
     try {
       if (json.length > MAX_CALL_BYTES) {
         throw new Refusal(Refusal.Code.CALL, "A call has at most " + MAX_CALL_BYTES + " bytes.");

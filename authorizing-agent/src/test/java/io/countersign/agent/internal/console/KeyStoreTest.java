@@ -7,12 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.agent.internal.factor.Totp;
 import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.internal.sealed.Call;
+import io.countersign.protocol.internal.sealed.SealedSender;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests W2 to W6 against the real store, folder and audit log. */
@@ -98,6 +103,29 @@ class KeyStoreTest extends StoreFixture {
     ok("/sign-in", attempt);
     restart();
     assertThat(refusal("/sign-in", attempt)).isEqualTo("console:sign-in");
+  }
+
+  @Test
+  void aStrangersCallsTakeNoPlaceInTheMemoryOfSealedCalls() throws Exception {
+    enrol("");
+    Octets key = ring.party(NODE).orElseThrow().agreement();
+    try (var page = new SealedSender(ring.genesis().hex(), NODE, key, () -> now)) {
+      Map.of(
+              "/challenge", new Calls.ByName("ada"),
+              "/sign-in", new Calls.Attempt("ada", "", WRONG),
+              "/sign-out", new Calls.BySession("none"),
+              "/account", new Calls.BySession("none"))
+          .forEach(
+              (target, body) -> {
+                byte[] call = page.seal(Call.post(target, "", Json.write(body)));
+                assertThat(page.open(call, store.serve(call, source)).status())
+                    .isEqualTo(page.open(call, store.serve(call, source)).status());
+              });
+
+      byte[] call = page.seal(Call.post("/sign-in", "", Json.write(attempt())));
+      assertThat(page.open(call, store.serve(call, source)).status()).isEqualTo(200);
+      assertThatThrownBy(() -> store.serve(call, source)).hasMessageContaining("already used");
+    }
   }
 
   @Test

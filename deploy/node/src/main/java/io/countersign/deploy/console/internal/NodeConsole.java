@@ -15,10 +15,7 @@ import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.deploy.web.internal.WebServer;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.io.DurableFiles;
-import io.countersign.protocol.internal.sealed.Answer;
-import io.countersign.protocol.internal.sealed.Call;
 import io.countersign.protocol.internal.sealed.SealedException;
-import io.countersign.protocol.internal.sealed.SealedRecipient;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -29,7 +26,6 @@ import java.nio.file.NoSuchFileException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** The console of an agents' node: its key store, and the web server in front of it. */
 public final class NodeConsole implements AutoCloseable {
@@ -44,7 +40,6 @@ public final class NodeConsole implements AutoCloseable {
   private final String node;
   private final NodeKeys keys;
   private final NodeRelays relays;
-  private final SealedRecipient recipient;
   private final KeyStoreService store;
   private final CallRate storeRate;
   private final WebServer server;
@@ -67,7 +62,6 @@ public final class NodeConsole implements AutoCloseable {
     this.node = config.node();
     this.keys = keys;
     this.relays = new NodeRelays(ring, keys.tls(), console.api(), clock);
-    this.recipient = new SealedRecipient(ring.genesis().hex(), node, keys.agreement(), clock);
     this.storeRate = new CallRate(STORE_CALLS_PER_SECOND, clock);
     Files.createDirectories(console.folder(), DurableFiles.PRIVATE_DIRECTORY);
     this.store =
@@ -137,24 +131,11 @@ public final class NodeConsole implements AutoCloseable {
     }
     byte[] sealed = call.body().read();
     try {
-      return Reply.ok(
-          Reply.BYTES,
-          recipient
-              .serve(
-                  sealed,
-                  (opened, session) -> CompletableFuture.completedFuture(answer(opened, call)))
-              .toCompletableFuture()
-              .join());
+      return Reply.ok(Reply.BYTES, store.serve(sealed, call.caller().getHostAddress()));
     } catch (SealedException e) {
       int status = e.check().equals(SealedException.BUSY) ? 503 : 400;
       throw new Refusal(status, e.check(), String.valueOf(e.getMessage()));
     }
-  }
-
-  private Answer answer(Call opened, WebRoute.Call outer) {
-    StoreAnswer answer =
-        store.call(opened.target(), opened.body().toByteArray(), outer.caller().getHostAddress());
-    return new Answer(answer.status(), answer.contentType(), answer.body());
   }
 
   private List<String> records(long from, WebRoute.Call caller) {
