@@ -46,6 +46,16 @@ for (const [what, [check, lie]] of Object.entries(LIES)) {
   });
 }
 
+test('a record that another call took meanwhile raises no alarm', async () => {
+  const { id, inbox, mock, ring } = await scene('a document');
+  mock.records = history('a revocation');
+  const record = mock.records[ring.sequence + 1];
+  const target = `/v1/records/${ring.sequence + 1}`;
+  mock.intercept = (message) => message.target === target && ring.extend(record).then(() => answer({ record }));
+  await inbox.open(id);
+  assert.equal(ring.sequence, mock.records.length - 1);
+});
+
 test('a forged earlier approval is not followed, and does not pass for my own', async () => {
   for (const name of ['a chain', 'approved at one device']) {
     const { id, inbox, mock } = await scene(name);

@@ -107,8 +107,12 @@ export class Calls {
 
   /** Fetches and verifies the records that the ring lacks. */
   async synchronize() {
-    for (let body; (body = await this.find(`/v1/records/${this.ring.sequence + 1}`)); ) {
-      await this.ring.extend(readJson('api', body).record);
+    for (;;) {
+      const next = this.ring.sequence + 1;
+      const body = await this.find(`/v1/records/${next}`);
+      if (!body) return;
+      // Another call may have taken this record meanwhile.
+      if (this.ring.sequence < next) await this.ring.extend(readJson('api', body).record);
     }
   }
 

@@ -103,8 +103,10 @@ export class Session {
   /** Reads the account and newer records, which also keeps the session alive. */
   async refresh() {
     const account = await this.store('account');
-    const { records } = await this.store('records', { from: this.ring.sequence + 1 });
-    for (const text of records) await this.ring.extend(text);
+    let next = this.ring.sequence + 1;
+    const { records } = await this.store('records', { from: next });
+    // Another call may have taken some of them meanwhile.
+    for (const text of records) if (this.ring.sequence < next++) await this.ring.extend(text);
     this.account = account;
   }
 
