@@ -45,6 +45,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -454,7 +455,21 @@ class DelegationDeskTest {
       assertThat(firstSubmitted().acting().orElseThrow().text()).startsWith("ben for ada");
 
       page.serve("/v1/inbox/delegations/revocation", body -> submit(body, ""));
-      page.run(card("ada"), "revoke", certificate);
+      Map<String, Object> listed =
+          new HashMap<>(
+              Map.of(
+                  "certificate",
+                  certificate,
+                  "delegates",
+                  List.of("cy"),
+                  "keys",
+                  terms.keys(),
+                  "until",
+                  terms.until()));
+      assertThatThrownBy(() -> page.run(card("ada"), "revoke", listed))
+          .hasMessageContaining("differs from what you signed");
+      listed.put("delegates", List.of("ben"));
+      page.run(card("ada"), "revoke", listed);
       assertThat(Revocation.verified(submitted.get(1), ring).revokes(terms)).isTrue();
     }
   }

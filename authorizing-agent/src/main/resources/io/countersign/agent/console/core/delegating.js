@@ -2,7 +2,7 @@
 import { enc, open, seal } from './box.js';
 import { base64, fromBase64, fromHex, hex, random, sha256 } from './bytes.js';
 import { person, requireAuthority, requireForm, roleOf, verifyCertificate } from './delegation.js';
-import { CallFailed, CheckFailed, NotAllowed, allow } from './errors.js';
+import { CallFailed, CheckFailed, NotAllowed, allow, check } from './errors.js';
 import { Inbox } from './inbox.js';
 import { signJws } from './jws.js';
 
@@ -61,9 +61,11 @@ export async function delegate(me, to, until, keys) {
   await calls.json(TARGET, await signJws(card, 'delegation', terms));
 }
 
-/** @param {Person} me @param {string} certificate the person's own */
-export async function revoke({ ring, card, calls }, certificate) {
-  const { id, principal, until } = await verifyCertificate(ring, certificate);
+/** @param {Person} me @param {Listed} shown one of the person's own, as they saw it */
+export async function revoke({ ring, card, calls }, shown) {
+  const { id, principal, delegates, keys, until } = await verifyCertificate(ring, shown.certificate);
+  const same = JSON.stringify([delegates.map((one) => one.name), keys, until]) === JSON.stringify([shown.delegates, shown.keys, shown.until]);
+  check(same, 'delegation:shown', "the coordinator's description of this delegation differs from what you signed: tell your administrator");
   allow(principal === card.name, 'delegation', `only ${principal} can revoke this delegation`);
   const revocation = { v: 1, ring: ring.genesis, principal, certificate: id, until, issued: now() };
   await calls.json(`${TARGET}/revocation`, await signJws(card, 'delegation-revocation', revocation));

@@ -52,7 +52,7 @@ function listing(head, entries, who, action) {
 function revoker({ session, reload }, one) {
   return button('Revoke', async () => {
     const body = h('p', {}, safeText(one.delegates.join(', ')), ' can no longer decide for you. Signatures that were already made stay valid.');
-    const action = () => revoke(session, one.certificate);
+    const action = () => revoke(session, one);
     if (!(await dialog({ title: 'Revoke this delegation?', body, confirm: 'Revoke', danger: true, action }))) return;
     announce('Revoked');
     reload();
