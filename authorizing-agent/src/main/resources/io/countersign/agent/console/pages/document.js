@@ -147,7 +147,8 @@ export function batchList(entries, describe) {
       if (!details.open || !content) return;
       try {
         const described = await describe(slot, false);
-        fill(body, h('p', {}, safeText(sentence(described.title))), reviewed(described, content, () => describe(slot, true)));
+        fill(body, h('p', {}, safeText(sentence(described.title))), warningList(described.warnings),
+          reviewed(described, content, () => describe(slot, true)));
       } catch (error) {
         fill(body, errorNotice(error));
       }

@@ -73,7 +73,12 @@ public final class MandateReview {
           "%d of the documents are given by name and digest only: check your own copies with --document DIR"
               .formatted(unseen));
     }
-    int shown = full ? warnings.size() : Math.min(warnings.size(), MOST_WARNINGS);
+    if (!full && warnings.size() > MOST_WARNINGS) {
+      int more = warnings.size() - MOST_WARNINGS;
+      warnings.subList(MOST_WARNINGS, warnings.size()).clear();
+      warnings.add("warnings not listed here: " + more + "; show all entries to read them");
+      cut = true;
+    }
     String title =
         "a batch of %d %s".formatted(entries.size(), entries.size() == 1 ? "document" : "documents")
             + (confirmed.isEmpty() ? "" : "; your copies match " + confirmed.size());
@@ -83,8 +88,8 @@ public final class MandateReview {
         List.of(),
         List.copyOf(body),
         List.of(new Review.Item("text", "", String.join("\n", body))),
-        cut || shown < warnings.size(),
-        List.copyOf(warnings.subList(0, shown)));
+        cut,
+        List.copyOf(warnings));
   }
 
   /** Only an entry's first row starts at the margin, so no name or content can imitate an entry. */

@@ -63,6 +63,24 @@ class MandateSheetTest {
   }
 
   @Test
+  void aBatchSaysHowManyWarningsItLeavesOut() {
+    Octets text = TestMandates.content("\u001b[2J");
+    String alg = TestMandates.entry("f").alg();
+    List<Batch.Entry> entries =
+        IntStream.range(0, 23)
+            .mapToObj(
+                i ->
+                    new Batch.Entry(
+                        "f" + i, "document", alg, text.length(), text.sha256().hex(), text))
+            .toList();
+    Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
+
+    assertThat(MandateReview.of(MADE.ring(), batch, Set.of(), false).warnings())
+        .endsWith("warnings not listed here: 3; show all entries to read them");
+    assertThat(MandateReview.of(MADE.ring(), batch, Set.of(), true).warnings()).hasSize(23);
+  }
+
+  @Test
   void everyEntryMustMatchAFileBelowTheDirectory(@TempDir Path folder) throws IOException {
     Mandate batch = MAKE.batch("a", "b");
     Files.writeString(folder.resolve("a"), "a");
