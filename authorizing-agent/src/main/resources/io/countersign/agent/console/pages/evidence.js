@@ -3,7 +3,7 @@ import { base64url } from '../core/bytes.js';
 import { hashFile } from '../core/digest.js';
 import { dateTime, fill, h, safeText } from '../ui/dom.js';
 import { card, errorNotice, facts, notice, pageHead, table } from '../ui/parts.js';
-import { decoded, sentence, sizeOf } from './document.js';
+import { decoded, sizeOf } from './document.js';
 
 const MAX_EVIDENCE = 8 << 20;
 /** A smaller document is sent along, so that the server can check its type. */
@@ -64,7 +64,7 @@ export function evidencePage({ session }) {
   return h('div', { class: 'stack' },
     pageHead('Check evidence', 'See who approved a signature, and which devices made it.'),
     h('div', { class: 'grid' },
-      zone('evidence', 'Choose the evidence', 'The file that was written beside the signature.'),
+      zone('evidence', 'Choose the evidence', 'Its name ends in .evidence.'),
       zone('document', 'Choose the document', 'Optional. A file of up to 1 MiB is sent to this server; of a larger one, only its digests.')),
     result);
 }
@@ -80,7 +80,7 @@ async function describe(file) {
 
 /** @param {Report} found */
 function report(found) {
-  if (!found.good) return notice('bad', 'The check failed', safeText(sentence(found.detail)), ' ', h('code', {}, safeText(found.check)));
+  if (!found.good) return notice('bad', found.check === 'request:digest' ? 'This is not the signed document' : 'The check failed', safeText(found.detail));
   const { name, key, algorithm, requester, request, record, released, devices, under } = found.evidence;
   return [
     found.documentChecked
