@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Two people take over a ring in real Chromium: web/console.spec.js. Needs Node 20.19 or later, and chromium or $CHROMIUM.
 # With SCREENSHOTS=FOLDER, it keeps a picture of each page that it checks.
+# `console.sh account` runs web/account.spec.js instead: changes to an account, revocation, a viewer and the idle lock.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
 web=$root/deploy/acceptance/web
+spec=${1:-console}.spec.js
 [[ -d $web/node_modules/playwright-core ]] || npm ci --prefix "$web" --ignore-scripts --no-audit --no-fund
 cd "$work"
 
 "$countersign" up --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 0 --wait 300 >up.log 2>&1 || fail "up: $(cat up.log)"
-COUNTERSIGN=$countersign node "$web/console.spec.js" || fail "console.spec.js"
+COUNTERSIGN=$countersign node "$web/$spec" || fail "$spec"
