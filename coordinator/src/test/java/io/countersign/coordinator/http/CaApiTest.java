@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.testing.TestCrls;
+import io.countersign.protocol.testing.TestDelegation;
+import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -105,6 +108,28 @@ class CaApiTest {
     assertThat(api.send(KEY + "/certificates/xyz", "", "").statusCode()).isEqualTo(400);
     assertThat(api.send(KEY + "/certificates?limit=501", "", "").statusCode()).isEqualTo(400);
     assertThat(api.send(KEY + "/certificates?after=../x", "", "").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void theEndOfTheChainIsAmongAConsolesExpiries() throws Exception {
+    Ring ring = RING.ring();
+    TestPeople people = new TestPeople(RING);
+    RingChange served =
+        new TestDelegation(people, ring)
+            .addServed(RingChange.of(ring), "ada", "agents-3", List.of("device-3"));
+    String record = people.signed(TestPeople.draft(ring, served));
+    json(api.send("/v1/records", "{\"record\": \"" + record + "\"}", ""));
+
+    JsonNode expiries = json(api.sendAs("agents-3", "GET", "/v1/overview/expiries", ""));
+
+    assertThat(expiries.get("expiries"))
+        .filteredOn(row -> row.get("kind").asText().equals("ca"))
+        .extracting(
+            row ->
+                row.get("name").asText()
+                    + " "
+                    + Instant.ofEpochSecond(row.get("notAfter").asLong()))
+        .containsExactly("main 2090-01-01T00:00:00Z");
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,6 +177,26 @@ class ConsoleApiTest {
     assertThat(overview("/expiries").findValuesAsText("name"))
         .contains("ada", "device-1")
         .doesNotContain("agent-1-1");
+  }
+
+  @Test
+  void aDelegationIsAmongTheExpiriesUntilItIsRevoked() throws Exception {
+    Instant until = Instant.now().plus(Duration.ofDays(2));
+    TestDelegation delegation = new TestDelegation(PEOPLE, RING);
+    String certificate = delegation.plain("bo", "cy", until);
+    ok(call("bo", "/v1/inbox/delegations", certificate));
+
+    assertThat(overview("/expiries").get("expiries"))
+        .filteredOn(row -> row.get("kind").asText().equals("delegation"))
+        .singleElement()
+        .satisfies(
+            row -> {
+              assertThat(row.get("name").asText()).startsWith("cy for bo");
+              assertThat(row.get("notAfter").asLong()).isEqualTo(until.getEpochSecond());
+            });
+
+    ok(call("bo", "/v1/inbox/delegations/revocation", delegation.revocation(certificate)));
+    assertThat(overview("/expiries").findValuesAsText("kind")).doesNotContain("delegation");
   }
 
   @Test
