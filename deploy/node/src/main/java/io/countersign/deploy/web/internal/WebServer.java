@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * cannot delay a node's messages.
  */
 public final class WebServer implements AutoCloseable {
-  /** A quarter of them may be idle. */
-  private static final int CONNECTIONS = 2048;
+  /** A quarter of them may be idle, each with an unfinished head of up to 256 KiB in memory. */
+  private static final int CONNECTIONS = 1024;
 
   /** Longer than any relayed long poll. */
   private static final Duration IDLE = Duration.ofSeconds(90);
@@ -57,6 +57,8 @@ public final class WebServer implements AutoCloseable {
           request-timeout = off
           parsing {
             max-content-length = 32m
+            # A browser sends about 20. Each may have 8 KiB, as a domain's cookies can.
+            max-header-count = 32
             # Headers are compared as they were sent.
             modeled-header-parsing = off
           }

@@ -135,6 +135,18 @@ class WebServerTest {
   }
 
   @Test
+  void refusesAHeadWithMoreLinesThanABrowserSends() throws Exception {
+    HttpRequest.Builder request = to("/");
+    for (int line = 1; line <= 40; line++) {
+      request.header("X-Line-" + line, "x");
+      if (line == 24) {
+        assertThat(send(request).statusCode()).isEqualTo(200);
+      }
+    }
+    assertThat(send(request).statusCode()).isIn(400, 431);
+  }
+
+  @Test
   void namesAPortInUse() {
     int port = server.origin().getPort();
     assertThatThrownBy(() -> WebServer.loopback(port, List.of(), Clock.systemUTC()))
