@@ -19,6 +19,7 @@ export function decisionCard({ inbox, opened, acting, warnings, onView }) {
   const approver = inbox.principal;
   const you = approver === inbox.card.name ? 'You' : approver;
   const status = h('div', { class: 'stack' });
+  const element = Object.assign(card('Your decision', acting, status), { tabIndex: -1 });
   const approve = button('Approve', askApproval, 'primary');
   const withdraw = button('Withdraw approval', askWithdrawal);
   const refuse = button(opened.grant ? 'Refuse or end' : 'Refuse', askRefusal, 'danger');
@@ -39,10 +40,15 @@ export function decisionCard({ inbox, opened, acting, warnings, onView }) {
     announce(outcome.missing ? notes[0] : done);
   }
 
+  /** A decision removes the button that had the focus. @param {Parameters<typeof dialog>[0]} question */
+  async function ask(question) {
+    if (await dialog(question)) element.focus();
+  }
+
   function askApproval() {
     const lapse = h('select', {}, LAPSES.map(([label, value]) => h('option', { value }, label)));
-    const progress = h('div', { class: 'muted', role: 'status' });
-    return dialog({
+    const progress = h('progress', { 'aria-label': 'Unlocking', hidden: true });
+    return ask({
       title: 'Approve this request?',
       confirm: 'Sign the approval',
       body: [
@@ -53,14 +59,14 @@ export function decisionCard({ inbox, opened, acting, warnings, onView }) {
       ],
       action: () => finish(inbox.approve(opened, {
         validFor: Number(lapse.value) || undefined,
-        onProgress: () => progress.textContent || fill(progress, 'Working out your part of the unlocking…'),
+        onProgress: (value) => Object.assign(progress, { value, hidden: false }),
       }), 'Approved'),
     });
   }
 
   function askRefusal() {
     const reason = h('input', { required: true, maxlength: LONGEST_REASON, pattern: '.*\\S.*', autocomplete: 'off' });
-    return dialog({
+    return ask({
       title: 'Refuse this request?',
       confirm: 'Sign the refusal',
       danger: true,
@@ -70,7 +76,7 @@ export function decisionCard({ inbox, opened, acting, warnings, onView }) {
   }
 
   function askWithdrawal() {
-    return dialog({
+    return ask({
       title: 'Withdraw your approval?',
       confirm: 'Withdraw',
       body: h('p', {}, 'You may approve again later. Only a refusal takes that second approval back.'),
@@ -99,7 +105,7 @@ export function decisionCard({ inbox, opened, acting, warnings, onView }) {
   }
 
   return {
-    element: card('Your decision', acting, status),
+    element,
     /** @param {RequestView} next */
     show(next) {
       view = next;

@@ -16,6 +16,7 @@ import { badge, button, errorNotice, facts, notice } from '../ui/parts.js';
 const FIRST_LINES = 40;
 const FIRST_CHARS = 8000;
 const FIRST_ENTRIES = 20;
+const TERMINAL_HINT = / with (--document DIR|inbox REQUEST --output FILE)$/;
 
 /** @type {Record<string, import('../ui/parts.js').Tone>} */
 const ACTIONS = { add: 'ok', change: 'info', consequence: 'warn' };
@@ -29,7 +30,7 @@ export const sizeOf = (bytes) => (bytes < 0 ? 'size unknown' : size(bytes));
 /** @param {string[]} warnings */
 export function warningList(warnings) {
   return warnings.length > 0 && notice('warn', warnings.length === 1 ? 'Warning' : `${warnings.length} warnings`,
-    h('ul', { class: 'plain' }, warnings.map((warning) => h('li', {}, safeText(sentence(warning))))));
+    h('ul', { class: warnings.length > 1 ? 'points' : 'plain' }, warnings.map((warning) => h('li', {}, safeText(sentence(warning))))));
 }
 
 /**
@@ -41,6 +42,7 @@ export function warningList(warnings) {
  * @returns {Promise<Review>}
  */
 export async function review(session, { id, text, request }, content, options = {}) {
+  /** @type {string | undefined} */
   let previous;
   if (request.purpose === 'crl') {
     try {
@@ -49,7 +51,14 @@ export async function review(session, { id, text, request }, content, options = 
       if (!(error instanceof CallFailed && error.status === 404)) throw error;
     }
   }
-  return session.post('/api/review', { request: text, content: base64url(content), previous, ...options });
+  const body = { request: text, content: base64url(content), ...options };
+  /** @type {Review} */
+  const described = await session.post('/api/review', { ...body, previous }).catch(async (error) => {
+    if (error.status !== 413 || !previous) throw error;
+    const alone = await session.post('/api/review', body);
+    return { ...alone, warnings: ['it is too large to compare with the last CRL here: use countersign inbox', ...alone.warnings] };
+  });
+  return { ...described, warnings: described.warnings.map((warning) => warning.replace(TERMINAL_HINT, '')) };
 }
 
 /**
@@ -139,19 +148,19 @@ export function grantTerms(grant) {
  */
 export function batchList(entries, describe) {
   const marks = entries.map(() => h('span'));
+  /** Each description sends the whole batch, so they go one at a time. @type {Promise<unknown>} */
+  let queue = Promise.resolve();
   /** @type {(entry: BatchEntry, slot: number) => HTMLElement} */
   const item = ({ name, purpose, size: bytes, alg, digest, content }, slot) => {
     const body = h('div', { class: 'stack' });
     const details = content && h('details', { open: slot < FIRST_ENTRIES }, h('summary', {}, 'Content'), body);
-    details?.addEventListener('toggle', async () => {
+    details?.addEventListener('toggle', () => {
       if (!details.open || !content) return;
-      try {
-        const described = await describe(slot, false);
-        fill(body, h('p', {}, safeText(sentence(described.title))), warningList(described.warnings),
-          reviewed(described, content, () => describe(slot, true)));
-      } catch (error) {
-        fill(body, errorNotice(error));
-      }
+      fill(body, h('p', { class: 'muted' }, 'Reading…'));
+      queue = queue.then(() => describe(slot, false)).then(
+        (described) => fill(body, h('p', {}, safeText(sentence(described.title))), warningList(described.warnings),
+          reviewed(described, content, () => describe(slot, true))),
+        (error) => fill(body, errorNotice(error)));
     });
     return h('li', {}, h('div', { class: 'row' }, h('strong', {}, safeText(name)), marks[slot]),
       h('div', { class: 'muted small' }, `${purpose} · ${sizeOf(bytes)} · ${alg}`), h('code', { class: 'muted' }, digest), details);

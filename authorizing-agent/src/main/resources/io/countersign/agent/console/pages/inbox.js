@@ -31,7 +31,7 @@ export async function inboxPage({ session, signal }) {
   const watch = whenVisible(signal, verify);
 
   /** Returns the name in which this person can still decide, if any. @param {RequestView} view */
-  const seatOf = (view) => (view.state === 'collecting' ? [me, ...others] : []).find((name) =>
+  const seatOf = (view) => (['collecting', 'waiting-for-devices'].includes(view.state) ? [me, ...others] : []).find((name) =>
     decisionOf(view, name) === 'open' && !isOwn(ring, view, name) && !isOwn(ring, view, me) && (name === me || decisionOf(view, me) === 'open') &&
     ring.registrations(name).some((at) => serves(ring, view, at)));
 
@@ -93,6 +93,9 @@ export async function inboxPage({ session, signal }) {
     draw();
     if (added) announce(added === 1 ? 'A new request needs you' : `${added} new requests need you`);
   }, (error) => fill(problem, staleNotice(error)), signal);
+  signal.throwIfAborted();
+  const clock = setInterval(draw, 60_000);
+  signal.addEventListener('abort', () => clearInterval(clock));
   draw();
   return h('div', { class: 'stack' }, pageHead('Inbox', summary, h('div', { class: 'filter' }, filter)),
     problem, rehearsalNotice(session), groups.map((each) => each.element), nothing);
@@ -144,7 +147,7 @@ function drawRow(row, me, seat = me) {
       icon({ none: 'clock', verified: 'shield', failed: 'bad' }[check])),
     h('span', { class: 'subject' }, h('strong', {}, safeText(view.name)),
       h('span', { class: 'muted small' }, 'Key ', safeText(view.key), ' · asked by ', safeText(view.requester), ' ', time(view.accepted))),
-    h('span', { class: 'row' }, check === 'failed' ? badge(mark, 'bad') : view.state === 'collecting' ? own : stateBadge(view.state)),
+    h('span', { class: 'row' }, check === 'failed' ? badge(mark, 'bad') : [own, view.state !== 'collecting' && stateBadge(view.state)]),
     h('span', { class: 'standing muted small' }, approvals(view), h('span', {}, 'Expires ', time(view.notAfter))));
 }
 

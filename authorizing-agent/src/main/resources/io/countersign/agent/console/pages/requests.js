@@ -73,5 +73,5 @@ function stepItem({ time: when, what, who, devices, detail }, start) {
     h('div', { class: 'row between' }, h('strong', {}, safeText(title + by)),
       h('span', { class: 'muted small', title: dateTime(when) }, when > start ? `after ${duration(when - start)}` : dateTime(when))),
     devices.length > 0 && h('div', { class: 'muted' }, safeText(`${devices.length === 1 ? 'Device' : 'Devices'} ${devices.join(', ')}`)),
-    detail && h('div', { class: 'muted' }, safeText(sentence(detail))));
+    detail && h('div', { class: 'muted' }, safeText(detail)));
 }

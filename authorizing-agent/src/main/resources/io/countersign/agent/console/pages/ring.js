@@ -25,7 +25,7 @@ const ago = (millis) => (millis < 0 ? '–' : millis < 1500 ? 'just now' : `${du
 /** @param {import('./routes.js').Visit} visit */
 export async function ringPage(visit) {
   const { ring } = visit.session;
-  return h('div', { class: 'stack' }, pageHead(`Ring ${ring.name}`, 'As the coordinator sees it now.'),
+  return h('div', { class: 'stack' }, pageHead('Ring', `${ring.name}, as its coordinator sees it now.`),
     await live(visit, '', (/** @type {Overview} */ { status, nodes, margins }) => {
       const devices = status.devices.filter((device) => device.state !== 'revoked')
         .map((device) => ({ role: '', site: '', answerMillis: -1, heartbeatMillis: -1, ...nodes.find((node) => node.name === device.name), ...device }))
@@ -48,7 +48,7 @@ export async function ringPage(visit) {
             [badge(safeText(device.state), toneOf(device.state)), device.reason && h('div', { class: 'small' }, safeText(device.reason)),
               device.alarms.map(({ event, count }) => h('div', { class: 'small' }, safeText(`Alarm: ${event} (${count})`)))],
             ago(device.answerMillis),
-            guard?.need ? [ago(device.heartbeatMillis), h('div', { class: 'muted small' }, `Needs ${guard.need} of ${guard.sources.join(', ')}`)] : 'Not required',
+            guard?.need ? [ago(device.heartbeatMillis), h('div', { class: 'muted small' }, `Needs ${guard.sources.length > 1 ? `${guard.need} of ` : ''}${guard.sources.join(', ')}`)] : 'Not required',
           ];
         }))),
         card('Other nodes', table('Other nodes', ['Node', 'Role', 'Site', 'Last answer'], nodes.filter((node) => node.role !== 'device')

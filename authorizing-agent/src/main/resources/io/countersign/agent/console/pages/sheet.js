@@ -8,6 +8,7 @@ import { nameWarnings } from '../core/names.js';
 import { isOwn, serves } from '../core/rights.js';
 import { hashWords } from '../core/words.js';
 import { dateTime, fill, h, safeText, time } from '../ui/dom.js';
+import { keepingFocus } from '../ui/list.js';
 import { button, card, empty, errorNotice, facts, icon, notice, pageHead } from '../ui/parts.js';
 import { batchCopies, copiesCard, oneCopy } from './copies.js';
 import { decisionCard } from './decision.js';
@@ -97,28 +98,38 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
   onView(opened.view);
   onMatch('none');
   inbox.watchOne(opened, onView, (error) => {
-    if (error instanceof CheckFailed) fill(page, refusal(opened.id, error));
-    else fill(stale, staleNotice(error));
+    fill(stale, staleNotice(error));
+    if (!(error instanceof CheckFailed)) return;
+    document.querySelector('dialog')?.close();
+    fill(page, refusal(opened.id, error)).querySelector('h1')?.focus();
   }, signal);
 
   /** @param {File} file */
   async function showCopy(file) {
-    const text = !content && file.size <= LARGEST_PREVIEW && decoded(new Uint8Array(await file.arrayBuffer()));
-    if (text) fill(body, h('p', { class: 'muted' }, 'From your own copy:'), preview(text));
+    if (content || file.size > LARGEST_PREVIEW) return;
+    const own = new Uint8Array(await file.arrayBuffer());
+    const text = decoded(own);
+    const describe = async () => {
+      const found = await review(session, opened, own);
+      keepingFocus(() => fill(body, warningList(found.warnings), h('h3', {}, safeText(sentence(found.title))),
+        reviewed(found, own, () => review(session, opened, own, { full: true }))));
+    };
+    fill(body, h('p', { class: 'muted' }, text === null ? 'Your copy is binary data.' : 'From your own copy:'), text !== null && preview(text),
+      request.size >= 0 && h('div', {}, button('Send it to the server for a description', describe)));
   }
   const copies = !grant && !['admin', 'unlock'].includes(request.purpose) && copiesCard({
     compare: batch && list ? batchCopies(batch, list.marks) : oneCopy(request, request.form === 'digest' || ['signing-input', 'cms', 'jws'].includes(described?.kind ?? ''), showCopy),
     several: Boolean(batch), spoken: request.size < 0 ? request : null, onMatch, signal,
   });
   const page = h('div', { class: 'stack' }, back(),
-    pageHead(safeText(request.name), [`${request.requester} asks for key ${request.key}. The request ${request.notAfter * 1000 > Date.now() ? 'expires' : 'ended'} `, time(request.notAfter), '.']),
+    pageHead(safeText(request.name), ['Key ', h('strong', {}, request.key), ' · asked by ', h('strong', {}, request.requester), ` · ${request.notAfter * 1000 > Date.now() ? 'expires' : 'ended'} `, time(request.notAfter)]),
     stale, warningList(warnings),
     h('div', { class: 'split' },
       h('div', { class: 'stack' },
         card(null, h('div', { class: 'row between' }, h('h2', {}, safeText(sentence(described?.title ?? 'The document'))),
           content && downloadLink(request.name, content, signal)), problem, body),
         copies, card('Signed by the requester', signedFacts(ring, opened))),
-      h('div', { class: 'stack' }, decision.element, card('Verified in this page', checks(ring, opened, session.node)),
+      h('div', { class: 'stack' }, decision.element, card('Verified in this page', checks(ring, opened, described)),
         h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), claims))));
   return page;
 }
@@ -157,18 +168,17 @@ function signedFacts(ring, { id, request, follows, unlocks }) {
   ]);
 }
 
-/** @type {(ring: Ring, opened: Opened, node: string) => HTMLElement} */
-function checks(ring, { request, content, batch, grant, follows }, node) {
+/** @type {(ring: Ring, opened: Opened, described: Review | null) => HTMLElement} */
+function checks(ring, { request, content, follows }, described) {
   /** @type {(text: string, tone?: string) => HTMLElement} */
   const line = (text, tone = 'ok') => h('li', { class: tone }, icon(tone), h('span', {}, text));
   return h('ul', { class: 'checks plain' },
-    line(`Record ${ring.sequence} follows from the ring that you enrolled in`),
-    line(`${request.requester} signed this name, key and digest`),
+    line(`The ring’s records are genuine, up to number ${ring.sequence}`),
+    line(`Requester ${request.requester} signed this name, key and digest`),
     content ? line('The document has that digest') : line('No document came with the request', 'warn'),
     Object.entries(follows).map(([device, names]) =>
       names.length > 0 && line(`At ${device}, yours follows the approval of ${names.map((name) => member(ring, name)).join(', then ')}`)),
-    content && !batch && !grant && (request.purpose !== 'document' || decoded(content) === null) &&
-      line(`The console’s server (${node}) describes its content`, 'info'));
+    described && !['text', 'binary', 'batch', 'grant'].includes(described.kind) && line('The console’s server describes its content', 'info'));
 }
 
 /**

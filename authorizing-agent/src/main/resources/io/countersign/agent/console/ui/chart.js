@@ -15,7 +15,7 @@ export function barChart(summary, times, series, format, describe) {
   const sums = times.map((_, column) => series.reduce((sum, { values }) => sum + values[column], 0));
   const most = Math.max(2, ...sums);
   const unit = 10 ** Math.floor(Math.log10(most));
-  const top = unit * ([2, 4, 6, 8].find((factor) => factor * unit >= most) ?? 10);
+  const top = unit * ([2, 3, 4, 6, 8].find((factor) => factor * unit >= most && (factor * unit) % 2 === 0) ?? 10);
   const width = Math.max(times.length, 30);
   const columns = times.map((_, column) => {
     let y = top;
