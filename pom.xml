@@ -24,6 +24,7 @@
     <module>coordinator</module>
     <module>deploy/client</module>
     <module>deploy/node</module>
+    <module>deploy/service</module>
     <module>deploy/cli</module>
     <module>deploy/lab</module>
     <module>deploy</module>

@@ -31,6 +31,7 @@ class ArchitectureTest {
   private static final String COORDINATOR = "io.countersign.coordinator..";
   private static final String DEPLOY = "io.countersign.deploy..";
   private static final String CLIENT = "io.countersign.client..";
+  private static final String SERVICE = "io.countersign.service..";
   private static final String JUDGE = "io.countersign.deploy.judge..";
   private static final String WIRE = "io.countersign.protocol.wire..";
   private static final String ENGINE = "io.countersign.protocol.engine..";
@@ -44,6 +45,7 @@ class ArchitectureTest {
           "coordinator",
           "deploy/client",
           "deploy/node",
+          "deploy/service",
           "deploy/cli",
           "deploy/lab",
           "deploy");
@@ -163,7 +165,8 @@ class ArchitectureTest {
     check(
         noClasses()
             .that()
-            .resideOutsideOfPackages(DEPLOY, CLIENT, "io.countersign.coordinator.journal..")
+            .resideOutsideOfPackages(
+                DEPLOY, CLIENT, SERVICE, "io.countersign.coordinator.journal..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.typesafe.config.."));
