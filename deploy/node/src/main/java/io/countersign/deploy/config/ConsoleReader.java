@@ -10,34 +10,40 @@ final class ConsoleReader {
   private ConsoleReader() {}
 
   static NodeConfig.Console read(Fields fields, BindReader local, Problems problems) {
-    URI url = url(fields.text("url"), problems);
+    URI url = url("console.url", fields.text("url"), problems);
     Endpoint listen = local.of("console", fields.endpoint("listen"));
-    List<ClientConfig.Coordinator> api =
-        fields.oneOrMore("api").stream()
-            .map(one -> NodeConfigReader.coordinator(one, problems))
-            .toList();
-    Optional<NodeConfig.PemFiles> tls =
-        fields.has("certificate") || fields.has("key")
-            ? Optional.of(new NodeConfig.PemFiles(fields.path("certificate"), fields.path("key")))
-            : Optional.empty();
+    List<ClientConfig.Coordinator> api = coordinators(fields, problems);
+    Optional<NodeConfig.PemFiles> tls = pemFiles(fields);
     var console = new NodeConfig.Console(url, listen, fields.path("folder"), api, tls);
     fields.close();
     return console;
   }
 
-  private static URI url(String text, Problems problems) {
+  static List<ClientConfig.Coordinator> coordinators(Fields fields, Problems problems) {
+    return fields.oneOrMore("api").stream()
+        .map(one -> NodeConfigReader.coordinator(one, problems))
+        .toList();
+  }
+
+  static Optional<NodeConfig.PemFiles> pemFiles(Fields fields) {
+    return fields.has("certificate") || fields.has("key")
+        ? Optional.of(new NodeConfig.PemFiles(fields.path("certificate"), fields.path("key")))
+        : Optional.empty();
+  }
+
+  static URI url(String setting, String text, Problems problems) {
     try {
       return Origin.https(text);
     } catch (IllegalArgumentException e) {
       if (!text.equals("?")) {
-        problems.add("console.url: " + e.getMessage());
+        problems.add(setting + ": " + e.getMessage());
       }
       return URI.create("https://invalid");
     }
   }
 
-  static void checkFiles(NodeConfig.PemFiles files, Problems problems) {
-    problems.trusted("certificate of the console", files.certificate());
-    problems.secret("TLS key of the console", files.key());
+  static void checkFiles(String server, NodeConfig.PemFiles files, Problems problems) {
+    problems.trusted("certificate of the " + server, files.certificate());
+    problems.secret("TLS key of the " + server, files.key());
   }
 }

@@ -22,9 +22,7 @@ final class CoordinatorReader {
             fields.endpoint("api"),
             fields.path("journal"),
             deadline(fields),
-            fields.has("database")
-                ? Optional.of(database(fields.object("database"), problems))
-                : Optional.empty(),
+            database("coordinator", fields, problems),
             scheduling(fields, problems),
             fields.oneOf("tokens", "off", List.of("on", "off")).equals("on"));
     fields.close();
@@ -36,15 +34,19 @@ final class CoordinatorReader {
         "vote-deadline", VOTE, NodeConfigReader.LEAST_DEADLINE, NodeConfigReader.MOST_DEADLINE);
   }
 
-  private static NodeConfig.DatabasePart database(Fields fields, Problems problems) {
+  static Optional<NodeConfig.DatabasePart> database(String block, Fields part, Problems problems) {
+    if (!part.has("database")) {
+      return Optional.empty();
+    }
+    Fields fields = part.object("database");
     String url = fields.text("url");
     if (!url.startsWith(Database.SCHEME)) {
-      problems.add("coordinator.database.url must begin with " + Database.SCHEME);
+      problems.add(block + ".database.url must begin with " + Database.SCHEME);
     }
     NodeConfig.DatabasePart database =
         new NodeConfig.DatabasePart(url, fields.text("user"), fields.path("password-file"));
     fields.close();
-    return database;
+    return Optional.of(database);
   }
 
   private static Scheduling scheduling(Fields fields, Problems problems) {

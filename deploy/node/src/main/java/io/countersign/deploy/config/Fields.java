@@ -4,13 +4,16 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueType;
+import io.countersign.deploy.config.internal.Section;
 import io.countersign.protocol.evidence.Name;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -18,7 +21,7 @@ import java.util.Set;
  * reports the rest as unknown. An invalid value is recorded as a problem and replaced by a
  * placeholder, so that reading continues.
  */
-final class Fields {
+final class Fields implements Section {
   private static final Path NOWHERE = Path.of("/nowhere");
 
   private final Config config;
@@ -34,7 +37,8 @@ final class Fields {
     this.problems = problems;
   }
 
-  boolean has(String key) {
+  @Override
+  public boolean has(String key) {
     return config.hasPath(key);
   }
 
@@ -46,7 +50,8 @@ final class Fields {
   }
 
   /** Returns the keys of this object that are valid names. */
-  List<String> names() {
+  @Override
+  public List<String> names() {
     List<String> names = new ArrayList<>();
     for (String key : config.root().keySet()) {
       if (Name.isValid(key)) {
@@ -56,7 +61,8 @@ final class Fields {
     return names;
   }
 
-  String text(String key) {
+  @Override
+  public String text(String key) {
     if (!present(key)) {
       return "?";
     }
@@ -68,12 +74,14 @@ final class Fields {
     return config.getString(key);
   }
 
-  String text(String key, String otherwise) {
+  @Override
+  public String text(String key, String otherwise) {
     asked.add(key);
     return config.hasPath(key) ? text(key) : otherwise;
   }
 
-  String oneOf(String key, String otherwise, List<String> words) {
+  @Override
+  public String oneOf(String key, String otherwise, List<String> words) {
     String got = text(key, otherwise);
     if (!words.contains(got)) {
       problems.add(prefix + key + " must be one of " + words + ", got '" + got + "'");
@@ -81,7 +89,8 @@ final class Fields {
     return got;
   }
 
-  List<String> texts(String key) {
+  @Override
+  public List<String> texts(String key) {
     if (!present(key)) {
       return List.of();
     }
@@ -93,7 +102,8 @@ final class Fields {
     }
   }
 
-  int number(String key) {
+  @Override
+  public int number(String key) {
     if (!present(key)) {
       return 1;
     }
@@ -105,7 +115,8 @@ final class Fields {
     }
   }
 
-  boolean flag(String key, boolean otherwise) {
+  @Override
+  public boolean flag(String key, boolean otherwise) {
     asked.add(key);
     if (!config.hasPath(key)) {
       return otherwise;
@@ -118,7 +129,8 @@ final class Fields {
     }
   }
 
-  Path path(String key) {
+  @Override
+  public Path path(String key) {
     String text = text(key);
     if (text.equals("?")) {
       return NOWHERE;
@@ -132,7 +144,8 @@ final class Fields {
   }
 
   /** Reads an optional duration, which must be within the given bounds. */
-  Duration duration(String key, Duration otherwise, Duration least, Duration most) {
+  @Override
+  public Duration duration(String key, Duration otherwise, Duration least, Duration most) {
     asked.add(key);
     if (!config.hasPath(key)) {
       return otherwise;
@@ -173,7 +186,8 @@ final class Fields {
     }
   }
 
-  Endpoint endpoint(String key) {
+  @Override
+  public Endpoint endpoint(String key) {
     Fields fields = object(key);
     Endpoint endpoint = fields.endpoint();
     fields.close();
@@ -181,7 +195,8 @@ final class Fields {
   }
 
   /** Reads the keys {@code host} and {@code port} of this object. */
-  Endpoint endpoint() {
+  @Override
+  public Endpoint endpoint() {
     String host = text("host");
     int port = number("port");
     try {
@@ -192,7 +207,8 @@ final class Fields {
     }
   }
 
-  Fields object(String key) {
+  @Override
+  public Fields object(String key) {
     Config inner = ConfigFactory.empty();
     if (present(key)) {
       if (config.getValue(key).valueType() == ConfigValueType.OBJECT) {
@@ -216,7 +232,8 @@ final class Fields {
     return all;
   }
 
-  List<Fields> objects(String key) {
+  @Override
+  public List<Fields> objects(String key) {
     List<Fields> all = new ArrayList<>();
     if (present(key)) {
       try {
@@ -231,10 +248,18 @@ final class Fields {
     return all;
   }
 
+  /** Returns inner objects unread, for another module to read. */
+  ServiceBlocks blocks(List<String> keys) {
+    Map<String, Config> blocks = new HashMap<>();
+    keys.stream().filter(this::has).forEach(key -> blocks.put(key, object(key).config));
+    return new ServiceBlocks(Map.copyOf(blocks), base);
+  }
+
   /** Reports the keys that were never read. */
-  void close() {
+  @Override
+  public void close() {
     for (String key : config.root().keySet()) {
-      if (!asked.contains(key)) {
+      if (asked.add(key)) {
         problems.add(prefix + key + " is not a setting: remove it, or check its spelling");
       }
     }

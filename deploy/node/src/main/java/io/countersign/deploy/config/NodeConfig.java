@@ -4,6 +4,7 @@ import io.countersign.agent.Card;
 import io.countersign.agent.PinFile;
 import io.countersign.coordinator.Scheduling;
 import io.countersign.coordinator.shared.Database;
+import io.countersign.deploy.config.internal.Section;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.device.LockOutPolicy;
 import io.countersign.device.ThreatRule;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 
 /**
  * The contents of a {@code node.conf}, with absolute paths, as read by {@link NodeConfigReader}. It
@@ -120,7 +122,48 @@ public record NodeConfig(
           CoordinatorPart,
           HeartbeatPart,
           SatellitePart,
-          MessageServerPart {}
+          MessageServerPart,
+          ServicePart {}
+
+  /**
+   * The settings of a crypto service. Its HTTPS API is at {@link NodeConfig#listen}.
+   *
+   * @param folder holds the policy in force, the embedded storage and a generated certificate
+   * @param api the coordinators that it calls
+   * @param url the origin at which callers reach it, if that is not its address in the record
+   * @param tls empty for a self-signed certificate in the folder
+   * @param database shared with the other services of its domain; replaces the embedded storage
+   * @param guard the local UDP address for heartbeats, present exactly if the configuration record
+   *     gives the service a guard
+   */
+  public record ServicePart(
+      Path folder,
+      List<ClientConfig.Coordinator> api,
+      Optional<URI> url,
+      Optional<PemFiles> tls,
+      Optional<DatabasePart> database,
+      Optional<Endpoint> guard,
+      Blocks blocks)
+      implements Part {
+    public ServicePart {
+      api = List.copyOf(api);
+    }
+
+    /** Reads the block {@code logon}, {@code keys} or {@code audit}: see {@link Blocks#read}. */
+    public <T> T block(String name, BiFunction<Section, Problems, T> reader) {
+      return blocks.read(name, reader);
+    }
+  }
+
+  /** Blocks of settings that another module reads. */
+  public interface Blocks {
+    /**
+     * Reads a block. An absent one is empty.
+     *
+     * @throws ConfigException listing its problems, such as keys that the reader did not ask for
+     */
+    <T> T read(String name, BiFunction<Section, Problems, T> reader);
+  }
 
   /**
    * The settings of a signing device.

@@ -228,10 +228,13 @@ public final class NodeConfigReader {
       case "satellite" -> {
         return SatelliteReader.part(fields.object("satellite"), problems);
       }
+      case "service" -> {
+        return ServiceReader.read(fields.object("service"), local, problems);
+      }
       default -> {
         problems.add(
-            "role must be device, agents, coordinator, heartbeat, satellite or message-server, got"
-                + " '"
+            "role must be device, agents, coordinator, heartbeat, satellite, message-server or"
+                + " service, got '"
                 + role
                 + "'");
         return new AgentsPart(List.of(), List.of());
@@ -379,7 +382,9 @@ public final class NodeConfigReader {
       agents
           .console()
           .flatMap(NodeConfig.Console::tls)
-          .ifPresent(files -> ConsoleReader.checkFiles(files, problems));
+          .ifPresent(files -> ConsoleReader.checkFiles("console", files, problems));
+    } else if (config.part() instanceof NodeConfig.ServicePart service) {
+      ServiceReader.checkFiles(service, problems);
     } else if (config.part() instanceof CoordinatorPart coordinator) {
       if (coordinator.database().isPresent()) {
         problems.secret("database password", coordinator.database().get().passwordFile());

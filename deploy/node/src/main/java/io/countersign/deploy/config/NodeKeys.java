@@ -247,15 +247,23 @@ public final class NodeKeys implements AutoCloseable {
                 : "device.split is on, but the record lists no message server of this device: set"
                     + " it to off");
       }
-      boolean guarded = ring.guard(config.node()).isPresent();
-      if (guarded != device.guard().isPresent()) {
-        problems.add(
-            guarded
-                ? "device.guard is missing, but the ring's record gives this device a guard: add"
-                    + " it, with listen and folder"
-                : "device.guard is set, but the ring's record gives this device no guard: remove"
-                    + " it");
-      }
+      checkGuard(config, ring, device.guard().isPresent(), "listen and folder", problems);
+    }
+    if (config.part() instanceof NodeConfig.ServicePart service) {
+      checkGuard(config, ring, service.guard().isPresent(), "listen", problems);
+    }
+  }
+
+  private static void checkGuard(
+      NodeConfig config, Ring ring, boolean set, String keys, Problems problems) {
+    if (ring.guard(config.node()).isPresent() != set) {
+      String role = config.role().label();
+      problems.add(
+          set
+              ? "%s.guard is set, but the ring's record gives this %s no guard: remove it"
+                  .formatted(role, role)
+              : "%s.guard is missing, but the ring's record gives this %s a guard: add it, with %s"
+                  .formatted(role, role, keys));
     }
   }
 

@@ -23,6 +23,7 @@ import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.link.LinkServer;
 import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.membership.internal.OwnEntry;
+import io.countersign.deploy.node.internal.ServiceRole;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsException;
@@ -34,6 +35,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -123,7 +125,8 @@ public final class NodeMain {
 
   private static boolean hasActors(NodeConfig config) {
     return !(config.part() instanceof NodeConfig.HeartbeatPart)
-        && !(config.part() instanceof NodeConfig.SatellitePart);
+        && !(config.part() instanceof NodeConfig.SatellitePart)
+        && !(config.part() instanceof NodeConfig.ServicePart);
   }
 
   private NodeExit run(NodeKeys keys) {
@@ -135,6 +138,9 @@ public final class NodeMain {
     }
     if (config.part() instanceof NodeConfig.SatellitePart part) {
       return runSatellite(part, keys);
+    }
+    if (config.part() instanceof NodeConfig.ServicePart part) {
+      return runService(part, keys);
     }
     NodePart part = part(keys);
     List<Endpoint> seeds =
@@ -209,6 +215,21 @@ public final class NodeMain {
   private NodeExit runSatellite(NodeConfig.SatellitePart part, NodeKeys keys) {
     try (SatelliteNode satellite = SatelliteParts.node(config, part, keys, clock)) {
       satellite.run();
+      return ended(keys);
+    } catch (IOException e) {
+      throw new NodeStopException(Failures.exitOf(e), String.valueOf(e.getMessage()), e);
+    } catch (IllegalArgumentException e) {
+      throw new NodeStopException(NodeExit.CONFIG, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Runs a crypto service, which calls the coordinators' API and does not join the cluster. */
+  private NodeExit runService(NodeConfig.ServicePart part, NodeKeys keys) {
+    try {
+      ServiceLoader.load(ServiceRole.class)
+          .findFirst()
+          .orElseThrow(() -> new IllegalArgumentException("this build has no crypto service"))
+          .run(config, part, keys, clock);
       return ended(keys);
     } catch (IOException e) {
       throw new NodeStopException(Failures.exitOf(e), String.valueOf(e.getMessage()), e);

@@ -33,6 +33,14 @@ public final class Refusal extends RuntimeException {
     return StatusCodes.lookup(status).filter(StatusCode::isFailure).isPresent();
   }
 
+  public int status() {
+    return status;
+  }
+
+  public String code() {
+    return code;
+  }
+
   public Reply reply() {
     return Reply.problem(status, code, String.valueOf(getMessage()));
   }

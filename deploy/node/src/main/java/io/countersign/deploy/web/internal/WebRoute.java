@@ -2,6 +2,9 @@ package io.countersign.deploy.web.internal;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -28,9 +31,26 @@ public record WebRoute(String method, String path, int maxBytes, Handler handler
    * One call.
    *
    * @param rest the part of the path after the route's prefix, not decoded
+   * @param query the decoded parameters of the query
+   * @param certificates the chain whose key the client holds, not validated; empty if it sent none
    */
   public record Call(
-      String rest, InetAddress caller, Function<String, Optional<String>> header, Body body) {}
+      String rest,
+      InetAddress caller,
+      Function<String, Optional<String>> header,
+      Body body,
+      Map<String, String> query,
+      List<X509Certificate> certificates) {
+    /** Creates a call without a query or certificate. */
+    public Call(
+        String rest, InetAddress caller, Function<String, Optional<String>> header, Body body) {
+      this(rest, caller, header, body, Map.of(), List.of());
+    }
+
+    public Optional<String> query(String name) {
+      return Optional.ofNullable(query.get(name));
+    }
+  }
 
   public static WebRoute get(String path, Handler handler) {
     return new WebRoute("GET", path, 0, handler);

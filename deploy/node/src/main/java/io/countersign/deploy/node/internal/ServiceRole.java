@@ -1,0 +1,17 @@
+package io.countersign.deploy.node.internal;
+
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeKeys;
+import java.io.IOException;
+import java.time.Clock;
+
+/** The crypto service, which {@link java.util.ServiceLoader} finds in its own module. */
+public interface ServiceRole {
+  /**
+   * Runs the service until the thread is interrupted, or a record revokes, moves or replaces it.
+   *
+   * @throws IOException if it cannot start, or cannot write its audit log
+   */
+  void run(NodeConfig config, NodeConfig.ServicePart part, NodeKeys keys, Clock clock)
+      throws IOException;
+}
