@@ -89,6 +89,9 @@ final class PlanCheck {
       }
       name("party", seat.name());
       require(
+          roles.get(seat.name()) != Role.SERVICE,
+          seat.name() + " is a service, which joins later with 'countersign admin add-node'");
+      require(
           !RESERVED.contains(seat.name()),
           "no party can have the name " + Name.printable(seat.name()));
       require(

@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
  * @param classes the classes of approvers that a device's own quorum may manage
  * @param custody where shares are kept, and where they are to go
  * @param delegations the keys that nodes hold for people, and the roles
+ * @param services the domains, nodes and engines of the crypto service
  */
 public record AccessPolicy(
     List<Person> people,
@@ -27,7 +28,8 @@ public record AccessPolicy(
     List<LocalClass> classes,
     List<Limits> limits,
     Custody custody,
-    Delegations delegations) {
+    Delegations delegations,
+    Services services) {
 
   /** The first version of configuration records that carries a policy and changes membership. */
   public static final int RECORD_VERSION = 3;
@@ -46,7 +48,7 @@ public record AccessPolicy(
     limits = List.copyOf(limits);
   }
 
-  /** Creates a policy with the default custody and no delegations. */
+  /** Creates a policy with the default custody, and no delegations or services. */
   public AccessPolicy(
       List<Person> people,
       List<Machine> machines,
@@ -64,7 +66,8 @@ public record AccessPolicy(
         classes,
         limits,
         Custody.NONE,
-        Delegations.NONE);
+        Delegations.NONE,
+        Services.NONE);
   }
 
   /** Creates a policy in which no key has limits. */
@@ -253,7 +256,8 @@ public record AccessPolicy(
         classes,
         limits,
         custody,
-        delegations);
+        delegations,
+        services);
   }
 
   /** See {@link #with(Person)}. */
@@ -267,7 +271,8 @@ public record AccessPolicy(
         classes,
         limits,
         custody,
-        delegations);
+        delegations,
+        services);
   }
 
   /** See {@link #with(Person)}. */
@@ -281,7 +286,8 @@ public record AccessPolicy(
         classes,
         limits,
         custody,
-        delegations);
+        delegations,
+        services);
   }
 
   /** See {@link #with(Person)}. */
@@ -295,7 +301,8 @@ public record AccessPolicy(
         classes,
         limits,
         custody,
-        delegations);
+        delegations,
+        services);
   }
 
   /** See {@link #with(Person)}. Empty limits remove the key's entry. */
@@ -303,25 +310,61 @@ public record AccessPolicy(
     List<Limits> entries = put(limits, entry, Limits::name);
     entries.removeIf(Limits::isEmpty);
     return new AccessPolicy(
-        people, machines, requesters, keys, manufacturers, classes, entries, custody, delegations);
+        people,
+        machines,
+        requesters,
+        keys,
+        manufacturers,
+        classes,
+        entries,
+        custody,
+        delegations,
+        services);
   }
 
   /** Returns a copy with other manufacturers. */
   public AccessPolicy withManufacturers(List<Manufacturer> entries) {
     return new AccessPolicy(
-        people, machines, requesters, keys, entries, classes, limits, custody, delegations);
+        people,
+        machines,
+        requesters,
+        keys,
+        entries,
+        classes,
+        limits,
+        custody,
+        delegations,
+        services);
   }
 
   /** Returns a copy with other classes. */
   public AccessPolicy withClasses(List<LocalClass> entries) {
     return new AccessPolicy(
-        people, machines, requesters, keys, manufacturers, entries, limits, custody, delegations);
+        people,
+        machines,
+        requesters,
+        keys,
+        manufacturers,
+        entries,
+        limits,
+        custody,
+        delegations,
+        services);
   }
 
   /** Returns a copy with another custody. */
   public AccessPolicy with(Custody other) {
     return new AccessPolicy(
-        people, machines, requesters, keys, manufacturers, classes, limits, other, delegations);
+        people,
+        machines,
+        requesters,
+        keys,
+        manufacturers,
+        classes,
+        limits,
+        other,
+        delegations,
+        services);
   }
 
   /** Returns a copy with a changed custody. */
@@ -340,7 +383,23 @@ public record AccessPolicy(
         classes,
         limits,
         custody,
-        change.apply(delegations));
+        change.apply(delegations),
+        services);
+  }
+
+  /** Returns a copy with changed services. */
+  public AccessPolicy services(UnaryOperator<Services> change) {
+    return new AccessPolicy(
+        people,
+        machines,
+        requesters,
+        keys,
+        manufacturers,
+        classes,
+        limits,
+        custody,
+        delegations,
+        change.apply(services));
   }
 
   static <T> List<T> put(List<T> list, T entry, Function<T, String> name) {

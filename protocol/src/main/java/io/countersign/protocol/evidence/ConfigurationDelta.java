@@ -23,7 +23,31 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
       Edits<AccessPolicy.LocalClass> classes,
       Edits<AccessPolicy.Limits> limits,
       CustodyDelta custody,
-      DelegationsDelta delegations) {}
+      DelegationsDelta delegations,
+      ServicesDelta services) {}
+
+  /** The changes of each list of {@link Services}. */
+  record ServicesDelta(
+      Edits<Services.Domain> domains,
+      Edits<Services.Node> nodes,
+      Edits<Services.Engine> engines,
+      Edits<Services.Export> exports) {
+    static ServicesDelta between(Services was, Services is) {
+      return new ServicesDelta(
+          Edits.between(was.domains(), is.domains()),
+          Edits.between(was.nodes(), is.nodes()),
+          Edits.between(was.engines(), is.engines()),
+          Edits.between(was.exports(), is.exports()));
+    }
+
+    Services applyTo(Services was) {
+      return new Services(
+          domains.applyTo(was.domains()),
+          nodes.applyTo(was.nodes()),
+          engines.applyTo(was.engines()),
+          exports.applyTo(was.exports()));
+    }
+  }
 
   /** The changes of each list of {@link Delegations}. */
   record DelegationsDelta(
@@ -94,7 +118,8 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
             Edits.between(was.classes(), is.classes()),
             Edits.between(was.limits(), is.limits()),
             CustodyDelta.between(was.custody(), is.custody()),
-            DelegationsDelta.between(was.delegations(), is.delegations())),
+            DelegationsDelta.between(was.delegations(), is.delegations()),
+            ServicesDelta.between(was.services(), is.services())),
         Map.of());
   }
 
@@ -123,6 +148,7 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
             policy.classes().applyTo(was.classes()),
             policy.limits().applyTo(was.limits()),
             policy.custody().applyTo(was.custody()),
-            policy.delegations().applyTo(was.delegations())));
+            policy.delegations().applyTo(was.delegations()),
+            policy.services().applyTo(was.services())));
   }
 }

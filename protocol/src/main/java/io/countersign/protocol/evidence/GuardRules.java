@@ -17,7 +17,7 @@ final class GuardRules {
   static Map<String, GuardPolicy> read(List<GuardPolicy> policies, Map<String, Ring.Party> all) {
     Map<String, GuardPolicy> guards = new LinkedHashMap<>();
     for (GuardPolicy policy : policies) {
-      requireRole(policy, policy.device(), Role.DEVICE, all);
+      requireGuardable(policy, all);
       policy.sources().forEach(name -> requireRole(policy, name, Role.HEARTBEAT, all));
       policy.satellites().forEach(name -> requireRole(policy, name, Role.SATELLITE, all));
       if (guards.put(policy.device(), policy) != null) {
@@ -26,6 +26,19 @@ final class GuardRules {
       }
     }
     return guards;
+  }
+
+  /** Silence only seals a service, so its guard has heartbeat sources and nothing else. */
+  private static void requireGuardable(GuardPolicy policy, Map<String, Ring.Party> all) {
+    Ring.Party party = all.get(policy.device());
+    if (party == null || party.role() != Role.SERVICE) {
+      requireRole(policy, policy.device(), Role.DEVICE, all);
+    } else if (!policy.satellites().isEmpty()
+        || !policy.heartbeat().eraseAfter().equals(HeartbeatPolicy.NEVER)) {
+      throw new EvidenceException(
+          "ring-record",
+          "guard of %s: a service has no satellites and never erases".formatted(party.name()));
+    }
   }
 
   private static void requireRole(

@@ -30,8 +30,9 @@ final class PolicyRules {
     return new PolicyForm.Scope(
         ring.agents.values().stream()
             .collect(Collectors.toMap(Ring.Agent::name, Ring.Agent::revoked)),
-        ring.parties.keySet().stream()
-            .filter(name -> ring.hasRole(name, Role.REQUESTER))
+        ring.parties.values().stream()
+            .filter(party -> party.role().submitsRequests())
+            .map(Ring.Party::name)
             .collect(Collectors.toSet()),
         ring.keys.values().stream()
             .collect(

@@ -384,7 +384,7 @@ public final class Ring {
     return switch (party.role()) {
       case COORDINATOR, AGENTS, MESSAGE_SERVER -> true;
       case DEVICE -> messageServerOf(party.name()).isEmpty();
-      case REQUESTER, HEARTBEAT, SATELLITE -> false;
+      case REQUESTER, HEARTBEAT, SATELLITE, SERVICE -> false;
     };
   }
 
@@ -400,6 +400,22 @@ public final class Ring {
   /** Returns the current access policy; {@link AccessPolicy#NONE} if the records have none. */
   public AccessPolicy policy() {
     return view.policy;
+  }
+
+  /** Returns the domains, nodes and engines of the crypto service. */
+  public Services services() {
+    return view.policy.services();
+  }
+
+  /** Returns the unrevoked service nodes of a domain. */
+  public List<Party> servicesOf(String domain) {
+    RingView now = view;
+    return now.parties.values().stream()
+        .filter(
+            p ->
+                !p.revoked()
+                    && now.policy.services().nodes().contains(new Services.Node(p.name(), domain)))
+        .toList();
   }
 
   /** Returns the unrevoked people whose keys a node's web console serves. */
@@ -498,7 +514,7 @@ public final class Ring {
     return view.swa();
   }
 
-  /** Returns a device's guard policy, or empty if it is unguarded. */
+  /** Returns the guard policy of a device or service, or empty if it is unguarded. */
   public Optional<GuardPolicy> guard(String device) {
     return Optional.ofNullable(view.guards.get(device));
   }

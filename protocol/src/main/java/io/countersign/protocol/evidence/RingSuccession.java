@@ -9,7 +9,7 @@ import java.util.List;
  * admin key and change guard policies. A record that would leave the ring unable to sign another is
  * rejected, because that could never be repaired. The rules for members depend on the version:
  * {@link FixedMembershipRules} before version 3, then {@link MembershipRules}, {@link PolicyRules},
- * {@link CustodyRules}, {@link DelegationRules} and {@link QuorumRules}.
+ * {@link CustodyRules}, {@link DelegationRules}, {@link ServiceRules} and {@link QuorumRules}.
  */
 final class RingSuccession {
   private RingSuccession() {}
@@ -63,6 +63,7 @@ final class RingSuccession {
       MembershipRules.check(before, next);
       CustodyRules.check(before, next);
       DelegationRules.check(before, next);
+      ServiceRules.check(before, next);
       checkUsable(next);
       QuorumRules.check(before, next);
     }
@@ -74,6 +75,7 @@ final class RingSuccession {
     MembershipRules.checkFirst(first);
     CustodyRules.checkFirst(first);
     DelegationRules.check(first);
+    ServiceRules.check(first);
     QuorumRules.checkFirst(first);
   }
 

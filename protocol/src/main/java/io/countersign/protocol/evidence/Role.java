@@ -13,7 +13,14 @@ public enum Role {
   /** A device's message server, when it runs as a separate node. */
   MESSAGE_SERVER,
   /** A satellite, which is a remote off switch for devices. Not a cluster member. */
-  SATELLITE;
+  SATELLITE,
+  /** A node of the crypto service. Not a cluster member; it submits requests like a requester. */
+  SERVICE;
+
+  /** Returns true if parties with this role submit signing requests at the coordinator's API. */
+  public boolean submitsRequests() {
+    return this == REQUESTER || this == SERVICE;
+  }
 
   /**
    * Returns the name used in {@code node.conf} and the configuration record, such as {@code
@@ -36,8 +43,8 @@ public enum Role {
     }
     throw new EvidenceException(
         "role",
-        "must be device, agents, coordinator, requester, heartbeat, message-server or satellite,"
-            + " got '"
+        "must be device, agents, coordinator, requester, heartbeat, message-server, satellite or"
+            + " service, got '"
             + Name.printable(label)
             + "'");
   }

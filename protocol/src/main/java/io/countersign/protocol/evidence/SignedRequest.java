@@ -7,7 +7,7 @@ import java.time.Instant;
 
 /**
  * A signing request with its JWS. An instance from {@link #verified} has a valid signature from a
- * registered requester, or from a coordinator if it declares an {@link AutomaticRecord}.
+ * registered requester or service, or from a coordinator if it declares an {@link AutomaticRecord}.
  *
  * @param jws the signed text, kept byte for byte
  * @param request the parsed payload
@@ -51,7 +51,7 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
     SigningRequest request = read.request();
     Ring.Party requester =
         ring.party(request.requester())
-            .filter(p -> p.role() == Role.REQUESTER || AutomaticRecord.isDeclared(ring, request))
+            .filter(p -> p.role().submitsRequests() || AutomaticRecord.isDeclared(ring, request))
             .orElseThrow(
                 () ->
                     new EvidenceException(

@@ -235,7 +235,7 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
           case DEVICE -> Optional.of(new DeviceProtocol.NextRecord(record));
           case AGENTS -> Optional.of(new AgentProtocol.AgentNextRecord(record));
           case MESSAGE_SERVER -> Optional.of(new ServerProtocol.ServerNextRecord(record));
-          case COORDINATOR, REQUESTER, HEARTBEAT, SATELLITE -> Optional.empty();
+          case COORDINATOR, REQUESTER, HEARTBEAT, SATELLITE, SERVICE -> Optional.empty();
         };
     message.ifPresent(
         m ->

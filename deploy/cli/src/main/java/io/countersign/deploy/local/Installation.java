@@ -99,6 +99,7 @@ final class Installation {
                   .map(d -> new NodeConfig.Target(d.name(), Endpoint.parse(d.door())))
                   .toList());
       case SATELLITE -> ConfigText.satellite(ring, name, pin, address(), plan.guard().operators());
+      case SERVICE -> throw new IllegalStateException("no plan has a seat for a service");
       case REQUESTER -> {
         Map<String, Endpoint> coordinators = new LinkedHashMap<>();
         plan.seats(Role.COORDINATOR)

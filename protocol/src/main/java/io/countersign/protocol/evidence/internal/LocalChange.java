@@ -102,6 +102,7 @@ public final class LocalChange {
         policy.classes(),
         policy.limits(),
         policy.custody(),
-        policy.delegations());
+        policy.delegations(),
+        policy.services());
   }
 }

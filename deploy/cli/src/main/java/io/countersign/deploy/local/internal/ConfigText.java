@@ -4,6 +4,7 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,13 +134,6 @@ public final class ConfigText {
    */
   public static String client(
       String ring, String requester, Octets pin, Map<String, Endpoint> coordinators) {
-    String api =
-        coordinators.entrySet().stream()
-            .map(
-                one ->
-                    "{ coordinator = \"%s\", host = \"%s\", port = %d }"
-                        .formatted(one.getKey(), one.getValue().host(), one.getValue().port()))
-            .collect(Collectors.joining(",\n  ", "[\n  ", "\n]"));
     return """
     # Requester %s of ring %s. Paths are relative to this directory.
     version = 1
@@ -151,7 +145,43 @@ public final class ConfigText {
     identity = keys/identity.pem
     tls { keystore = keys/tls.p12, passphrase-file = keys/tls.passphrase }
     """
-        .formatted(requester, ring, ring, requester, pin.hex(), api);
+        .formatted(requester, ring, ring, requester, pin.hex(), apis(coordinators));
+  }
+
+  /**
+   * @param addresses API addresses by coordinator, and under the service's own name its address for
+   *     heartbeats, if it has a guard
+   */
+  public static String service(
+      String ring, String node, Octets pin, Endpoint listen, Map<String, Endpoint> addresses) {
+    Map<String, Endpoint> coordinators = new LinkedHashMap<>(addresses);
+    String guard =
+        Optional.ofNullable(coordinators.remove(node))
+            .map(
+                at ->
+                    "  guard { listen { host = \"%s\", port = %d } }\n"
+                        .formatted(at.host(), at.port()))
+            .orElse("");
+    return common(ring, node, "service", pin, listen)
+        + """
+        service {
+          folder = service
+          # The ring's coordinators, tried in this order.
+          api = %s
+          # Users who log on with a password. See docs/service.md for LDAP, RADIUS and certificates.
+          logon { local { users-file = service/users } }
+        %s}
+        """
+            .formatted(apis(coordinators).replace("\n", "\n  "), guard);
+  }
+
+  private static String apis(Map<String, Endpoint> coordinators) {
+    return coordinators.entrySet().stream()
+        .map(
+            one ->
+                "{ coordinator = \"%s\", host = \"%s\", port = %d }"
+                    .formatted(one.getKey(), one.getValue().host(), one.getValue().port()))
+        .collect(Collectors.joining(",\n  ", "[\n  ", "\n]"));
   }
 
   private static String common(String ring, String node, String role, Octets pin, Endpoint listen) {

@@ -77,7 +77,8 @@ public final class PartyFiles {
    * Returns the text of a party's {@code node.conf} or {@code client.conf}, with empty lists of
    * cards, heartbeat targets and operators.
    *
-   * @param apis API addresses by coordinator; for a guarded device, its own heartbeat address
+   * @param apis API addresses by coordinator; for a guarded device or service, also its own
+   *     heartbeat address
    */
   public static String config(Ring ring, Ring.Party party, Map<String, Endpoint> apis) {
     String name = party.name();
@@ -85,6 +86,7 @@ public final class PartyFiles {
     Supplier<Endpoint> listen = () -> Endpoint.parse(party.address());
     return switch (party.role()) {
       case REQUESTER -> ConfigText.client(ring.name(), name, pin, apis);
+      case SERVICE -> ConfigText.service(ring.name(), name, pin, listen.get(), apis);
       case AGENTS -> ConfigText.agents(ring.name(), name, pin, listen.get(), List.of());
       case COORDINATOR ->
           ConfigText.coordinator(
@@ -135,6 +137,9 @@ public final class PartyFiles {
       }
     } else if (role != Role.REQUESTER) {
       NodeLog.create(log, LogOwners.of(name, identity), clock).close();
+    }
+    if (role == Role.SERVICE) {
+      PrivateFiles.folder(folder.resolve("service"));
     }
     if (role == Role.COORDINATOR) {
       JournalFile.open(PrivateFiles.folder(folder.resolve("journal")), clock).close();
