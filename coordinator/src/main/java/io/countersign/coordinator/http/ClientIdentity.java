@@ -3,7 +3,6 @@ package io.countersign.coordinator.http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.TlsSessionInfo;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
@@ -41,7 +40,7 @@ final class ClientIdentity {
     if (party.revoked()) {
       throw Problem.notARequester(party.name() + " is revoked");
     }
-    if (party.role() != Role.REQUESTER) {
+    if (!party.role().submitsRequests()) {
       throw Problem.notARequester(
           party.name() + " is a party of role " + party.role().label() + ", not a requester");
     }

@@ -13,6 +13,7 @@ import { readJson, readVersioned, shaped } from './json.js';
  * @property {any[]} limits
  * @property {Record<string, any[]>} custody
  * @property {Record<string, any[]>} delegations
+ * @property {Record<string, any[]>} services
  */
 
 /**
@@ -51,6 +52,7 @@ const NO_POLICY = {
   people: [], machines: [], requesters: [], keys: [], manufacturers: [], classes: [], limits: [],
   custody: { reshares: [], leaving: [], keys: [], copies: [], restores: [], origins: [] },
   delegations: { held: [], roles: [], services: [], revoked: [], served: [] },
+  services: { domains: [], nodes: [], engines: [], exports: [] },
 };
 
 /** @param {any} record @param {string} hash @param {Lists} lists @param {Policy} policy @returns {State} */

@@ -66,7 +66,7 @@ export async function verifyRequest(ring, id, text) {
   check(notBefore > 0 && notAfter > notBefore && bounded, 'request', 'the validity must be 1 second to 400 days');
 
   const requester = ring.party(request.requester);
-  const registered = requester && (requester.role === 'requester' || isAutomatic(ring, request));
+  const registered = requester && (['requester', 'service'].includes(requester.role) || isAutomatic(ring, request));
   check(registered, 'request:requester', `${request.requester} is not a registered requester`);
   await verifyJws(jws, requester.key, 'request:signature');
   check(hex(await sha256(jws.payload)) === id, 'request:id', 'the coordinator sent another request than was asked for');

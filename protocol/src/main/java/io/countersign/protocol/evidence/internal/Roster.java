@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Who is in force in a {@link Configuration}, and whose approvals could count. It answers for a
@@ -52,10 +53,10 @@ public final class Roster {
         .toList();
   }
 
-  /** Returns the unrevoked requesters that have the right for a key. */
+  /** Returns the unrevoked requesters and services that have the right for a key. */
   public List<RingRecord.PartyEntry> requesters(String key) {
     AccessPolicy policy = content.policy();
-    return parties(Role.REQUESTER).stream()
+    return Stream.concat(parties(Role.REQUESTER).stream(), parties(Role.SERVICE).stream())
         .filter(p -> policy.requester(p.name()).map(r -> r.keys().contains(key)).orElse(true))
         .toList();
   }

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
@@ -41,7 +42,10 @@ final class Entries {
           "resharing",
           "copy",
           "restoration",
-          "revocation of delegation");
+          "revocation of delegation",
+          "domain",
+          "engine",
+          "export");
 
   private final Map<String, Map<String, Map<String, String>>> kinds = new LinkedHashMap<>();
 
@@ -82,7 +86,43 @@ final class Entries {
     policy.classes().forEach(entries::localClass);
     entries.custody(policy.custody());
     entries.delegations(policy.delegations());
+    entries.services(policy.services());
     return entries.kinds;
+  }
+
+  private void services(Services all) {
+    for (Services.Domain domain : all.domains()) {
+      entry("domain", domain.name())
+          .put("kind", domain.test() ? "test" : "live")
+          .put("unwrap key", domain.unwrapKey())
+          .put("SHA-256 of the policy", domain.policyHash())
+          .put(
+              "policy serial",
+              domain.policySerial() == 0 ? "" : String.valueOf(domain.policySerial()));
+    }
+    all.nodes()
+        .forEach(
+            node ->
+                entry("party", node.name()).put("domain whose root key it gets", node.domain()));
+    for (Services.Engine engine : all.engines()) {
+      entry("engine", engine.name())
+          .put("domain", engine.domain())
+          .put("kind", engine.kind())
+          .put("fingerprint", engine.fingerprint())
+          .flag("removed", engine.removed());
+    }
+    for (Services.Export export : all.exports()) {
+      entry(
+              "export",
+              "of %s, version %d, from domain %s"
+                  .formatted(export.label(), export.version(), export.domain()))
+          .put(
+              "recipient of the data key",
+              "key "
+                  + Fingerprints.serial(export.recipient())
+                  + ", until "
+                  + Fingerprints.time(export.until()));
+    }
   }
 
   private void delegations(Delegations all) {

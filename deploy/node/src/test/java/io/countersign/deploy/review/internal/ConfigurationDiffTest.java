@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
@@ -211,7 +212,12 @@ class ConfigurationDiffTest {
                 List.of(new Delegations.Role("zoe", one)),
                 List.of(new Delegations.Service("one", "host:1")),
                 one,
-                List.of(new Delegations.Served("zoe", "one")))));
+                List.of(new Delegations.Served("zoe", "one"))),
+            new Services(
+                List.of(new Services.Domain("live", false, "root", "00", 1)),
+                List.of(new Services.Node("one", "live")),
+                List.of(new Services.Engine("hsm", "live", "pkcs11", "00", false)),
+                List.of(new Services.Export("live", "archive", 1, "00", 60)))));
   }
 
   /** Returns, by path, the copies of a value that differ from it in one place. */
