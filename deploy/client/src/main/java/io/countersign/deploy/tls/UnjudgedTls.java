@@ -29,6 +29,11 @@ public final class UnjudgedTls extends X509ExtendedTrustManager {
     return context(new KeyManager[0]);
   }
 
+  /** Returns the trust manager, for a server whose routes validate client certificates. */
+  public static TrustManager trust() {
+    return new UnjudgedTls();
+  }
+
   private static SSLContext context(KeyManager[] own) {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");

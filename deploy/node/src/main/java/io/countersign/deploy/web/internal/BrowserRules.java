@@ -42,17 +42,30 @@ final class BrowserRules {
         || asked.getPort() != own.getPort()) {
       throw new Refusal(421, "wrong-host", "this server answers only at " + origin + "/");
     }
-    if (!isLinkToStart(request)
-        && !(isAbsentOr(request, "Sec-Fetch-Site", List.of("same-origin", "none"))
-            && isAbsentOr(request, "Origin", List.of(origin.toString())))) {
-      throw new Refusal(403, "cross-site", "another site sent this call: open " + origin + "/");
-    }
+    checkSite(request, origin.toString());
     // No form can send these types, and a script of another site only after a preflight, which
     // fails.
     if (request.method().equals(HttpMethods.POST)
         && !List.of(Reply.JSON, Reply.BYTES)
             .contains(request.entity().getContentType().mediaType().toString())) {
       throw new Refusal(415, "media-type", "send the body with Content-Type: " + Reply.JSON);
+    }
+  }
+
+  /**
+   * The check for a TLS server with several names. Its certificate rules out DNS rebinding.
+   *
+   * @throws Refusal if another site sent the request
+   */
+  static void checkSite(HttpRequest request) {
+    checkSite(request, "https://" + request.getHeader("Host").map(HttpHeader::value).orElse(""));
+  }
+
+  private static void checkSite(HttpRequest request, String origin) {
+    if (!isLinkToStart(request)
+        && !(isAbsentOr(request, "Sec-Fetch-Site", List.of("same-origin", "none"))
+            && isAbsentOr(request, "Origin", List.of(origin)))) {
+      throw new Refusal(403, "cross-site", "another site sent this call: open " + origin + "/");
     }
   }
 

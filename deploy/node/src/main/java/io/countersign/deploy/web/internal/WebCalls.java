@@ -7,7 +7,6 @@ import akka.stream.Materializer;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +48,10 @@ final class WebCalls {
     this.rate = new CallRate(PER_SECOND, clock);
   }
 
-  CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller, URI origin) {
+  /**
+   * @param rules throws a {@link Refusal} if the call must not reach a route
+   */
+  CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller, Runnable rules) {
     Exchange exchange = new Exchange(request, caller);
     if (!rate.admits(caller) || !running.take(caller)) {
       return CompletableFuture.completedFuture(exchange.respond(Refusal.tooManyCalls().reply()));
@@ -57,7 +59,7 @@ final class WebCalls {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return exchange.respond(exchange.reply(origin));
+            return exchange.respond(exchange.reply(rules));
           } finally {
             exchange.held.forEach(slots -> slots.release(caller));
             running.release(caller);
@@ -78,9 +80,9 @@ final class WebCalls {
       this.caller = caller;
     }
 
-    Reply reply(URI origin) {
+    Reply reply(Runnable rules) {
       try {
-        BrowserRules.check(request, origin);
+        rules.run();
         return route();
       } catch (Refusal e) {
         return e.reply();
@@ -109,7 +111,9 @@ final class WebCalls {
                   path.substring(route.path().length()),
                   caller,
                   name -> BrowserRules.header(request, name),
-                  () -> body(route.maxBytes())));
+                  () -> body(route.maxBytes()),
+                  request.getUri().query().toMap(),
+                  ClientCertificates.of(request)));
     }
 
     private byte[] body(int maxBytes) throws InterruptedException {

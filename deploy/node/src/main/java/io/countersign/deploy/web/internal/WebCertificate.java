@@ -3,6 +3,7 @@ package io.countersign.deploy.web.internal;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsException;
+import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -124,7 +125,7 @@ public final class WebCertificate implements Supplier<SSLContext> {
       KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
       keys.init(store, none);
       SSLContext made = SSLContext.getInstance("TLSv1.3");
-      made.init(keys.getKeyManagers(), new TrustManager[0], null);
+      made.init(keys.getKeyManagers(), new TrustManager[] {UnjudgedTls.trust()}, null);
       chain = read;
       return Optional.of(made);
     } catch (GeneralSecurityException | TlsException e) {

@@ -5,6 +5,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.Materializer;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.coordinator.http.internal.Listener;
 import java.io.IOException;
@@ -66,10 +67,16 @@ public final class WebServer implements AutoCloseable {
       }
       """;
 
-  private final ActorSystem system =
-      ActorSystem.create(
-          "web",
-          ConfigFactory.parseString(SETTINGS).withFallback(ConfigFactory.defaultReference()));
+  /** Further settings of a server for programs. Its routes limit their bodies themselves. */
+  private static final String API =
+      """
+      akka {
+        actor.default-dispatcher.fork-join-executor.parallelism-max = 16
+        http.server.parsing { max-content-length = infinite, tls-session-info-header = on }
+      }
+      """;
+
+  private final ActorSystem system;
   private final ExecutorService threads = Executors.newCachedThreadPool(WebServer::daemon);
   private final CompletableFuture<URI> origin = new CompletableFuture<>();
 
@@ -78,12 +85,17 @@ public final class WebServer implements AutoCloseable {
       Optional<Supplier<SSLEngine>> tls,
       IntFunction<URI> originAt,
       List<WebRoute> routes,
+      Optional<DirectRoute> direct,
       Clock clock)
       throws IOException {
-    WebCalls calls = new WebCalls(routes, threads, Materializer.matFromSystem(system), clock);
+    Config settings = ConfigFactory.parseString(SETTINGS + (direct.isPresent() ? API : ""));
+    system = ActorSystem.create("web", settings.withFallback(ConfigFactory.defaultReference()));
+    Materializer streams = Materializer.matFromSystem(system);
+    WebCalls calls = new WebCalls(routes, threads, streams, clock);
+    Listener.Service service =
+        direct.isPresent() ? new Api(calls, direct.get(), streams) : new Service(calls);
     Listener listener =
-        new Listener(
-            system, ServerSettings.create(system), tls, CONNECTIONS, IDLE, new Service(calls));
+        new Listener(system, ServerSettings.create(system), tls, CONNECTIONS, IDLE, service);
     try {
       int port =
           listener
@@ -118,7 +130,41 @@ public final class WebServer implements AutoCloseable {
       Clock clock)
       throws IOException {
     return new WebServer(
-        address, Optional.of(() -> engine(tls.get())), port -> origin, routes, clock);
+        address,
+        Optional.of(() -> engine(tls.get())),
+        port -> origin,
+        routes,
+        Optional.empty(),
+        clock);
+  }
+
+  /**
+   * Listens with TLS for programs as well as browsers, under any name that its certificate has. It
+   * asks for a client certificate, and leaves its validation to the routes.
+   *
+   * @param direct is asked before the other routes
+   * @throws IOException if the address cannot be bound
+   */
+  public static WebServer api(
+      InetSocketAddress address,
+      Supplier<SSLContext> tls,
+      DirectRoute direct,
+      List<WebRoute> routes,
+      Clock clock)
+      throws IOException {
+    Supplier<SSLEngine> engines =
+        () -> {
+          SSLEngine engine = engine(tls.get());
+          engine.setWantClientAuth(true);
+          return engine;
+        };
+    return new WebServer(
+        address,
+        Optional.of(engines),
+        port -> URI.create("https://localhost:" + port),
+        routes,
+        Optional.of(direct),
+        clock);
   }
 
   /**
@@ -134,6 +180,7 @@ public final class WebServer implements AutoCloseable {
         Optional.empty(),
         bound -> URI.create("http://localhost" + (bound == 80 ? "" : ":" + bound)),
         routes,
+        Optional.empty(),
         clock);
   }
 
@@ -163,13 +210,29 @@ public final class WebServer implements AutoCloseable {
 
     @Override
     public CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller) {
-      return origin.thenCompose(own -> calls.answer(request, caller, own));
+      return origin.thenCompose(
+          own -> calls.answer(request, caller, () -> BrowserRules.check(request, own)));
     }
 
     /** Anybody may load a page, so idle connections are shared out by address alone. */
     @Override
     public boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
       return true;
+    }
+  }
+
+  private record Api(WebCalls calls, DirectRoute direct, Materializer streams)
+      implements Listener.Service {
+    @Override
+    public CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller) {
+      return direct.takes(request)
+          ? direct.answer(request, caller, streams)
+          : calls.answer(request, caller, () -> BrowserRules.checkSite(request));
+    }
+
+    @Override
+    public boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
+      return answer == null || answer.status().isFailure() || !direct.takes(request);
     }
   }
 
