@@ -101,6 +101,9 @@ public record NodeConfig(
     if (part instanceof SatellitePart) {
       return Role.SATELLITE;
     }
+    if (part instanceof ServicePart) {
+      return Role.SERVICE;
+    }
     return part instanceof AgentsPart ? Role.AGENTS : Role.COORDINATOR;
   }
 
