@@ -106,7 +106,7 @@ final class ConsoleVisit {
       try {
         return node.store().consent(NAME, phrase);
       } catch (EvidenceException e) {
-        Console.say("   " + e.getMessage());
+        Console.say("   " + String.valueOf(e.getMessage()).replace(e.check() + ": ", ""));
       }
     }
   }
