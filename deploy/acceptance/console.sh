@@ -2,6 +2,7 @@
 # Two people take over a ring in real Chromium: web/console.spec.js. Needs Node 20.19 or later, and chromium or $CHROMIUM.
 # With SCREENSHOTS=FOLDER, it keeps a picture of each page that it checks.
 # `console.sh account` runs web/account.spec.js instead: changes to an account, revocation, a viewer and the idle lock.
+# `console.sh demo` runs web/demo.spec.js: `countersign demo --console`, which makes its own ring.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
 web=$root/deploy/acceptance/web
@@ -9,5 +10,7 @@ spec=${1:-console}.spec.js
 [[ -d $web/node_modules/playwright-core ]] || npm ci --prefix "$web" --ignore-scripts --no-audit --no-fund
 cd "$work"
 
-"$countersign" up --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 0 --wait 300 >up.log 2>&1 || fail "up: $(cat up.log)"
+if [[ $spec != demo.spec.js ]]; then
+  "$countersign" up --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 0 --wait 300 >up.log 2>&1 || fail "up: $(cat up.log)"
+fi
 COUNTERSIGN=$countersign node "$web/$spec" || fail "$spec"

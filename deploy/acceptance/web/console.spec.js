@@ -146,7 +146,7 @@ try {
   await approveRelease(people);
   say('their approvals unlocked the shares, and OpenSSL verified the release');
   await refuseAnother(uma);
-  say("uma refused another file, and its requester got her reason");
+  say('uma refused another file, and its requester got her reason');
 
   await readPages(uma);
   await leavesNoSecret(people);

@@ -1,0 +1,37 @@
+// Plays the visitor of `countersign demo --console`, in a browser that accepts no untrusted certificate.
+import assert from 'node:assert/strict';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { start, stopAll } from './commands.js';
+import { decide, enrol, launch, newPerson, openRequest, signIn } from './people.js';
+
+const FILE = 'notes.txt';
+
+writeFileSync(FILE, 'Signed only with the approval of a visitor.\n');
+const demo = start('demo', FILE, '--console');
+const browser = await launch();
+try {
+  const visitor = await newPerson(browser, 'visitor', { ignoreHTTPSErrors: false, colorScheme: 'dark' });
+  const link = await demo.says(/http:\/\/localhost:\d+\/#\/enrol\/\S+(?=\n)/);
+  const { consentPhrase } = await enrol(visitor, link);
+  demo.type('a slip of the finger');
+  demo.type(consentPhrase);
+  await signIn(visitor, new URL(link).origin);
+  await openRequest(visitor, FILE);
+  await visitor.page.getByText(/waits for visitor/).waitFor();
+  assert(!existsSync(`${FILE}.sig`), 'signed without the visitor');
+  await decide(visitor);
+  await demo.says(/Press Enter/);
+
+  await visitor.page.getByRole('navigation').getByRole('link', { name: 'Ring' }).click();
+  await visitor.page.getByRole('heading', { name: 'Devices by site' }).waitFor();
+  if (process.env.SCREENSHOTS) await visitor.page.screenshot({ path: join(process.env.SCREENSHOTS, 'demo-ring.png') });
+  demo.type('');
+  assert.match((await demo.exits(0)).output, /Verified OK/);
+  assert(!existsSync(demo.output.match(/temporary ring in (.*)/)[1]), 'the ring was left behind');
+  assert.deepEqual(visitor.problems, []);
+} finally {
+  console.log(demo.output.replaceAll(/^/gm, '   | '));
+  stopAll();
+  await browser.close();
+}
