@@ -17,6 +17,7 @@ import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
+import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -54,6 +55,12 @@ public final class Admission {
           ring); // Must be the next configuration record (I3).
     }
     requireUnlockable(request.request(), content, ring);
+    if (UnwrapDocument.isRequested(request.request())
+        && ring.formatVersion() < AccessPolicy.RECORD_VERSION) {
+      throw new EvidenceException(
+          "request:purpose",
+          "unwrapping needs records of version 3: run 'countersign admin upgrade'");
+    }
     ExpiryCheck.check(request.request(), content, ring, now);
     return request;
   }

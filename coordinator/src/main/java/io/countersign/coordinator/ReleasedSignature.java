@@ -9,7 +9,8 @@ import java.util.function.Supplier;
 
 /**
  * A signature that may leave the coordinator. The only way to get an instance is to verify the
- * stored bytes again (I4).
+ * stored bytes again (I4). For a key of purpose {@code unwrap} it holds the sealed partial
+ * decryptions instead, which only the requester can verify.
  */
 public final class ReleasedSignature {
   private final Octets octets;
@@ -29,13 +30,14 @@ public final class ReleasedSignature {
    */
   static ReleasedSignature stored(
       Ring.KeySet key, SigningRequest request, Octets octets, Supplier<ReleasedEvidence> evidence) {
-    if (!SignatureVerifier.verify(
-        Engines.best()::powPublic,
-        key.modulus(),
-        key.publicExponent(),
-        request.algorithm(),
-        request.dochash(),
-        octets)) {
+    if (!key.record().unwraps()
+        && !SignatureVerifier.verify(
+            Engines.best()::powPublic,
+            key.modulus(),
+            key.publicExponent(),
+            request.algorithm(),
+            request.dochash(),
+            octets)) {
       throw new IllegalStateException("the stored signature does not verify under " + key.name());
     }
     return new ReleasedSignature(octets, evidence);

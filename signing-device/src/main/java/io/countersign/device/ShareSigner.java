@@ -6,6 +6,7 @@ import io.countersign.device.internal.core.Job.Outcome;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.unwrap.SealedPartials;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
@@ -110,6 +111,9 @@ final class ShareSigner {
   }
 
   private Outcome computed(Job job, ShareVault.Held held) {
+    if (job instanceof Job.Decrypt decrypt) {
+      return sealedPartial(held, decrypt);
+    }
     EncodedMessage em = held.record().encode(job.header());
     if (job instanceof NextHop next) {
       return hop(held, em, next);
@@ -133,6 +137,19 @@ final class ShareSigner {
     PartialSignature partial = partialSigner(held).partial(job.header(), em);
     Octets signature = sign(SignedOctets.partial(record, job.header().hash(), partial));
     return new Job.PartialMade(partial.encode(record), signature);
+  }
+
+  /** Always includes the proof: only the requester can tell that a value is wrong. */
+  private Outcome sealedPartial(ShareVault.Held held, Job.Decrypt job) {
+    SessionHeader header = job.header();
+    EncodedMessage capsule = job.document().message(job.asked(), held.record(), header);
+    PartialSigner signer = partialSigner(held);
+    PartialSignature partial = signer.partial(header, capsule);
+    Octets sealed =
+        SealedPartials.seal(
+            job.document(), held.record(), header.hash(), partial, signer.prove(header, capsule));
+    return new Job.PartialMade(
+        sealed, sign(SealedPartials.signed(header.hash(), partial.device(), sealed)));
   }
 
   private Outcome proof(ShareVault.Held held, EncodedMessage em, Job job) {

@@ -2,6 +2,7 @@ package io.countersign.protocol.ceremony;
 
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Family;
@@ -41,7 +42,13 @@ final class PlanKeyCheck {
   void key(PlanKey key) {
     String named = "key " + Name.printable(key.name()) + ": ";
     try {
-      key.purposes();
+      if (key.purposes().contains(Purposes.UNWRAP)) {
+        require(
+            !key.existed(), named + "a key of purpose unwrap must be new: leave out the import");
+        require(
+            key.algorithms().containsKey(SigningMode.PARALLEL.label()),
+            named + "a key of purpose unwrap needs mode parallel");
+      }
     } catch (IllegalArgumentException e) {
       problems.accept(named + e.getMessage());
     }

@@ -102,10 +102,20 @@ public record KeyRecord(
     check(
         imported || !families.containsKey(Family.PLAIN.label()),
         "family plain is for imported keys alone");
+    check(
+        !purpose.equals(Purposes.UNWRAP)
+            || (!imported
+                && !algorithms.getOrDefault(SigningMode.PARALLEL.label(), List.of()).isEmpty()),
+        "a key of purpose unwrap is never imported, and needs mode parallel");
   }
 
   public Purposes purposes() {
     return Purposes.ofField(purpose);
+  }
+
+  /** Returns true for a key of purpose {@code unwrap}, which never signs. */
+  public boolean unwraps() {
+    return purpose.equals(Purposes.UNWRAP);
   }
 
   /** Returns true if the key signs any bytes of any size, whatever other purposes it has. */

@@ -24,13 +24,16 @@ public final class KeyRevision {
   /**
    * @param digestOnly as in {@link KeyRecord}; ignored without the purpose {@code document}
    * @throws EvidenceException {@code ring-record:change} for the admin key, a deleted key, or the
-   *     purpose {@code admin}
+   *     purpose {@code admin}, and to or from the purpose {@code unwrap}
    */
   public static KeyRevision of(Ring.KeySet key, Purposes purposes, boolean digestOnly) {
     require(!key.name().equals(RingRecord.SWA), "the purpose of the admin key swa never changes");
     require(!key.deleted(), "key " + key.name() + " was deleted");
     require(!purposes.contains(Purposes.ADMIN), "only the key swa can have the purpose admin");
     KeyRecord last = key.record();
+    require(
+        !last.unwraps() && !purposes.contains(Purposes.UNWRAP),
+        "no key gains or loses the purpose unwrap: make a new key with 'countersign admin add-key'");
     return new KeyRevision(
         key,
         new KeyRecord(

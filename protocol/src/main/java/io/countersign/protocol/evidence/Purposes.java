@@ -19,15 +19,18 @@ public record Purposes(List<String> names) {
   /** The purpose of a request that opens locked shares. No key lists it. */
   public static final String UNLOCK = "unlock";
 
+  /** The purpose of a key that opens capsules and never signs. It is never combined either. */
+  public static final String UNWRAP = "unwrap";
+
   public static final List<String> KNOWN =
-      List.of(DOCUMENT, ADMIN, "x509", "crl", "ocsp", "csr", "cms", "jws", "timestamp");
+      List.of(DOCUMENT, ADMIN, "x509", "crl", "ocsp", "csr", "cms", "jws", "timestamp", UNWRAP);
 
   private static final List<String> OF_VERSION_1 =
       List.of(DOCUMENT, ADMIN, "x509", "crl", "cms", "jws", "timestamp");
 
   /**
-   * @throws IllegalArgumentException if there is no name, one is unknown, or {@code admin} is not
-   *     alone
+   * @throws IllegalArgumentException if there is no name, one is unknown, or {@code admin} or
+   *     {@code unwrap} is not alone
    */
   public Purposes {
     String known = "; the purposes are " + String.join(", ", KNOWN);
@@ -41,8 +44,10 @@ public record Purposes(List<String> names) {
       }
     }
     names = KNOWN.stream().filter(names::contains).toList();
-    if (names.contains(ADMIN) && names.size() > 1) {
-      throw new IllegalArgumentException("purpose admin cannot be combined with another");
+    for (String alone : List.of(ADMIN, UNWRAP)) {
+      if (names.contains(alone) && names.size() > 1) {
+        throw new IllegalArgumentException("purpose " + alone + " cannot be combined with another");
+      }
     }
   }
 

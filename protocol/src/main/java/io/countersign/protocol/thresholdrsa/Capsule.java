@@ -86,6 +86,18 @@ public record Capsule(Octets value, Octets proof) {
             Arrays.copyOf(bytes, CHALLENGE_BYTES), challenge(modulus, c, label, commitments)));
   }
 
+  /**
+   * Verifies the proof, and returns C in place of an attempt's padded hash. The "signature" of that
+   * message is r, so it and the partial results are secret. Only a key that never signs may take
+   * it.
+   *
+   * @throws CheckFailed {@code capsule:proof}
+   */
+  public EncodedMessage message(BigInteger modulus, Octets label, SessionHeader header) {
+    verify(modulus, label);
+    return new EncodedMessage(header.alg(), header.dochash(), header.salt(), modulus, value);
+  }
+
   /** Returns C. */
   BigInteger number() {
     return BigEndian.decode(value.toByteArray());

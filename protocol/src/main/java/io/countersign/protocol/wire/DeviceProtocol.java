@@ -99,6 +99,15 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
+   * A {@link SignPartially} for a request of purpose {@code unwrap}. The {@link PartiallySigned}
+   * that answers it holds a sealed partial decryption. Sent only if every node reads format version
+   * 3.
+   *
+   * @param content the request's document again, since a device keeps only its digest
+   */
+  record DecryptPartially(SignPartially release, Octets content) implements DeviceProtocol {}
+
+  /**
    * A device's partial signature.
    *
    * @param y the partial signature, as long as the modulus

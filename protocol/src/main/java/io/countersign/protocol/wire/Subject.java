@@ -21,6 +21,9 @@ public record Subject(Octets request, int attempt) {
     if (message instanceof DeviceProtocol.Prepare m) {
       return new Subject(orEmpty(m.request()), m.plan() == null ? 0 : m.plan().attempt());
     }
+    if (message instanceof DeviceProtocol.DecryptPartially m) {
+      return of(m.release());
+    }
     if (message instanceof DeviceProtocol.SignPartially m) {
       return new Subject(orEmpty(m.request()), m.attempt());
     }

@@ -68,6 +68,8 @@ final class Messages {
             new SignHop(
                 REQUEST, 2, HEADER, VOTES, List.of(new Hop(3, Y, filled(96, 8), SIGNATURE))),
             new HopSigned(REQUEST, 2, HEADER, new Hop(1, Y, Octets.EMPTY, SIGNATURE)),
+            new DeviceProtocol.DecryptPartially(
+                new DeviceProtocol.SignPartially(REQUEST, 1, HEADER, List.of()), filled(96, 8)),
             new Prove(REQUEST, 1, HEADER),
             new DeviceProtocol.ProveHop(
                 REQUEST, 2, HEADER, List.of(new Hop(3, Y, filled(96, 8), SIGNATURE))),

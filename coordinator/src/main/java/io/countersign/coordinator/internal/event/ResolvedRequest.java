@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.SigningModes;
 import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -36,6 +37,7 @@ public final class ResolvedRequest {
   private final Ring.KeySet key;
   private final SigningMode mode;
   private final PublicRecord record;
+  private final List<String> unwanted;
   private volatile @Nullable Known known;
   private volatile @Nullable AdminDocument admin;
   private volatile @Nullable ResolvedRequest revised;
@@ -55,6 +57,27 @@ public final class ResolvedRequest {
     this.record =
         key.sharing(SigningModes.ofHeader(key, mode))
             .orElseThrow(() -> new EvidenceException("header:mode", "no share for that mode"));
+    this.unwanted = unwanted(request.request(), content);
+  }
+
+  private static List<String> unwanted(SigningRequest request, Optional<Octets> content) {
+    try {
+      return UnwrapDocument.isRequested(request) && content.isPresent()
+          ? UnwrapDocument.read(request, content.get()).without()
+          : List.of();
+    } catch (EvidenceException neverAdmitted) {
+      return List.of();
+    }
+  }
+
+  /** Returns the devices that the requester of an open unwrap request has excluded. */
+  public List<String> unwanted() {
+    return unwanted;
+  }
+
+  /** Returns true if the request ends with sealed partial decryptions, and not with a signature. */
+  public boolean isUnwrap() {
+    return UnwrapDocument.isRequested(request());
   }
 
   /**

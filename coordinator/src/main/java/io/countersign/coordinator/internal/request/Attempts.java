@@ -108,6 +108,7 @@ final class Attempts {
     step.stored().declined().entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
         .forEach(e -> reasons.add(e.getKey() + " declined (" + e.getValue() + ")"));
+    step.resolved().unwanted().forEach(name -> reasons.add("the requester excludes " + name));
     reasons.addAll(objections(step));
     return "fewer than "
         + step.resolved().threshold()
@@ -216,7 +217,10 @@ final class Attempts {
     Octets id = step.resolved().id();
     Phase phase = step.progress().phase();
     if (phase instanceof Phase.Releasing p) {
-      return new DeviceProtocol.SignPartially(id, plan.attempt(), plan.header(), p.votes());
+      var release = new DeviceProtocol.SignPartially(id, plan.attempt(), plan.header(), p.votes());
+      return step.resolved().isUnwrap()
+          ? new DeviceProtocol.DecryptPartially(release, step.resolved().content().orElseThrow())
+          : release;
     }
     if (phase instanceof Phase.Chaining p) {
       return new DeviceProtocol.SignHop(id, plan.attempt(), plan.header(), p.votes(), p.hops());

@@ -186,33 +186,9 @@ final class DeviceReplyHandler {
       return;
     }
     Phase phase = step.progress().phase();
-    if (outcome instanceof CombineOutcome.Combined
-        && step.resolved().whyOver(step.ring()).isPresent()) {
-      // The key or requester was removed during combining. The rest of this step fails the
-      // request.
-      step.phase(new Phase.Idle());
-    } else if (outcome instanceof CombineOutcome.Combined combined
+    if (outcome instanceof CombineOutcome.Combined combined
         && phase instanceof Phase.Combining values) {
-      if (!Quorums.confirm(step)) {
-        Attempts.fail(
-            step, "approvals stopped counting while the devices signed", List.of(), List.of());
-        return;
-      }
-      step.resolved()
-          .ringRecord(combined.signature().octets())
-          .ifPresent(record -> step.effect(new RequestEffect.ApplyRecord(record)));
-      step.emit(
-          new RequestEvent.Signed(
-              attempt,
-              Attempts.plan(step.stored()).header(),
-              combined.signature().octets(),
-              values.votes(),
-              values.partials(),
-              values.hops(),
-              "",
-              "",
-              step.seconds()));
-      step.phase(new Phase.Idle());
+      finish(step, values, combined.signature().octets());
     } else if (outcome instanceof CombineOutcome.NeedsProofs
         && phase instanceof Phase.Combining values) {
       ParallelRound.prove(step, values);
@@ -225,6 +201,40 @@ final class DeviceReplyHandler {
       // Those two are ignored if the attempt has left the combining phase.
       throw new IllegalStateException("no handler for " + outcome.getClass());
     }
+  }
+
+  /**
+   * Ends the request, unless it lost its grounds during the attempt.
+   *
+   * @param result a verified signature, or the sealed values of an unwrap request
+   */
+  static void finish(TransitionBuilder step, Phase.Combining values, Octets result) {
+    if (step.resolved().whyOver(step.ring()).isPresent()) {
+      // The key or requester was removed meanwhile. The rest of this step fails the request.
+      step.phase(new Phase.Idle());
+      return;
+    }
+    if (!Quorums.confirm(step)) {
+      Attempts.fail(
+          step, "approvals stopped counting while the devices signed", List.of(), List.of());
+      return;
+    }
+    step.resolved()
+        .ringRecord(result)
+        .ifPresent(record -> step.effect(new RequestEffect.ApplyRecord(record)));
+    RequestEvent.AttemptPlanned plan = Attempts.plan(step.stored());
+    step.emit(
+        new RequestEvent.Signed(
+            plan.attempt(),
+            plan.header(),
+            result,
+            values.votes(),
+            values.partials(),
+            values.hops(),
+            "",
+            "",
+            step.seconds()));
+    step.phase(new Phase.Idle());
   }
 
   private static void onBlamed(TransitionBuilder step, int accuser, CombineOutcome.Blamed blamed) {

@@ -3,8 +3,12 @@ package io.countersign.coordinator.internal.request;
 import io.countersign.coordinator.internal.combine.CombineJob;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.internal.unwrap.SealedPartials;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
@@ -45,17 +49,14 @@ final class ParallelRound {
     RequestEvent.Partial partial =
         new RequestEvent.Partial(device, message.y(), message.signature());
     RequestEvent.Partial before = phase.partials().get(device);
-    if (before == null ? !phase.waiting().containsKey(device) : before.y().equals(partial.y())) {
+    // A device seals a partial decryption again for each repeat, so those bytes differ.
+    if (before == null
+        ? !phase.waiting().containsKey(device)
+        : before.y().equals(partial.y()) || step.resolved().isUnwrap()) {
       return;
     }
     try {
-      PartialSignature value =
-          PartialSignature.decode(step.resolved().record(), device, partial.y());
-      if (!Attempts.signedBy(
-          step,
-          device,
-          SignedOctets.partial(step.resolved().record(), Attempts.header(step).hash(), value),
-          partial.signature())) {
+      if (!Attempts.signedBy(step, device, signedBytes(step, partial), partial.signature())) {
         Attempts.failBecauseOf(step, device, "partial:signature");
         return;
       }
@@ -81,12 +82,40 @@ final class ParallelRound {
     }
   }
 
+  private static Octets signedBytes(TransitionBuilder step, RequestEvent.Partial partial) {
+    HeaderHash header = Attempts.header(step).hash();
+    if (!step.resolved().isUnwrap()) {
+      PublicRecord record = step.resolved().record();
+      return SignedOctets.partial(
+          record, header, PartialSignature.decode(record, partial.device(), partial.y()));
+    }
+    if (partial.y().length() > SealedPartials.MAX_SEALED) {
+      throw new CheckFailed("partial:length", "the sealed value is too long");
+    }
+    return SealedPartials.signed(header, partial.device(), partial.y());
+  }
+
+  /** Returns the result of an unwrap request, which only its requester can combine. */
+  private static Octets sealed(TransitionBuilder step, List<RequestEvent.Partial> partials) {
+    RequestEvent.AttemptPlanned plan = Attempts.plan(step.stored());
+    List<SealedPartials.Part> parts =
+        partials.stream()
+            .map(one -> new SealedPartials.Part(one.device(), one.y(), one.signature()))
+            .toList();
+    return new SealedPartials(plan.attempt(), plan.keyId(), plan.row(), parts).encode();
+  }
+
   private static void combine(TransitionBuilder step, Phase.Releasing phase) {
     List<RequestEvent.Partial> partials =
         phase.partials().values().stream()
             .sorted(Comparator.comparingInt(RequestEvent.Partial::device))
             .toList();
-    step.phase(new Phase.Combining(phase.votes(), partials, List.of()));
+    Phase.Combining values = new Phase.Combining(phase.votes(), partials, List.of());
+    step.phase(values);
+    if (step.resolved().isUnwrap()) {
+      DeviceReplyHandler.finish(step, values, sealed(step, partials));
+      return;
+    }
     compute(
         step,
         new CombineJob.Combine(step.resolved(), Attempts.header(step), values(step, partials)));

@@ -339,7 +339,8 @@ public final class QuorumView {
   }
 
   boolean isExcluded(int device) {
-    return stored.excluded().containsKey(device);
+    return stored.excluded().containsKey(device)
+        || stored.resolved().unwanted().contains(stored.resolved().nameOf(device));
   }
 
   /**

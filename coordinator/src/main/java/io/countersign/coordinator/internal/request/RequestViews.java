@@ -47,7 +47,7 @@ public final class RequestViews {
             ? planner.canSucceed()
             : state.equals(RequestView.SIGNED) || state.equals(RequestView.COMPLETED),
         stored.attempts(),
-        stored.running() || state.equals(RequestView.SIGNED) ? stored.signerNames() : List.of(),
+        stored.running() || stored.signature().isPresent() ? stored.signerNames() : List.of(),
         culprits(stored, resolved),
         reason(stored),
         stored.accepted(),
@@ -96,7 +96,7 @@ public final class RequestViews {
     if (stored.ending().isPresent()) {
       RequestEvent ending = stored.ending().get();
       if (ending instanceof RequestEvent.Signed) {
-        return RequestView.SIGNED;
+        return resolved.isUnwrap() ? RequestView.COMPLETED : RequestView.SIGNED;
       }
       if (stored.isCompleted()) {
         return RequestView.COMPLETED;

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
+import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.util.List;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code batch} or {@code grant}: a {@link Mandate} that covers only what the key may sign.
  *       It is approved, and no device signs it.
  *   <li>{@code unlock}: an {@link UnlockDocument}, for any key. No device signs it either.
+ *   <li>{@code unwrap}: an {@link UnwrapDocument} whose capsule was made for this request's key and
+ *       requester. A key of that purpose signs nothing, and takes no batch or grant.
  * </ul>
  */
 public final class SigningRule {
@@ -65,9 +68,12 @@ public final class SigningRule {
     return request.purpose().equals(Purposes.ADMIN) && request.key().equals(RingRecord.SWA);
   }
 
-  /** Tells whether a key may be asked for a purpose. Every key signs its own revisions as admin. */
+  /**
+   * Tells whether a key may be asked for a purpose. Every key that signs at all signs its own
+   * revisions as admin.
+   */
   public static boolean hasPurpose(KeyRecord key, String purpose) {
-    return purpose.equals(Purposes.ADMIN) || key.purposes().contains(purpose);
+    return (purpose.equals(Purposes.ADMIN) && !key.unwraps()) || key.purposes().contains(purpose);
   }
 
   /**
@@ -102,6 +108,9 @@ public final class SigningRule {
 
   private static Optional<Violation> checkMandate(
       Ring.KeySet key, SignedRequest signed, @Nullable Octets content) {
+    if (key.record().unwraps()) {
+      return lacks(key, signed.request().purpose());
+    }
     if (content == null) {
       return violation(Reason.FORM, "a batch or grant needs its content");
     }
@@ -142,6 +151,9 @@ public final class SigningRule {
   }
 
   private static Optional<Violation> lacks(Ring.KeySet key, String purpose) {
+    if (key.record().unwraps()) {
+      return violation(Reason.PURPOSE, neverSigns(key.name()));
+    }
     return violation(
         Reason.PURPOSE,
         "key %s is for %s, not for %s; if its purposes changed, run 'countersign admin record'"
@@ -155,6 +167,9 @@ public final class SigningRule {
     }
     if (!hasPurpose(key.record(), request.purpose())) {
       return lacks(key, request.purpose());
+    }
+    if (UnwrapDocument.isRequested(request)) {
+      return checkUnwrap(key, request, content);
     }
     if (content == null) {
       return checkWithoutContent(key.record(), request);
@@ -191,6 +206,28 @@ public final class SigningRule {
     } catch (EvidenceException e) {
       return violation(Reason.KIND, String.valueOf(e.getMessage()));
     }
+  }
+
+  private static Optional<Violation> checkUnwrap(
+      Ring.KeySet key, SigningRequest request, @Nullable Octets content) {
+    UnwrapDocument document;
+    try {
+      document = UnwrapDocument.read(request, content);
+    } catch (EvidenceException e) {
+      return violation(Reason.KIND, neverSigns(key.name()) + " (" + e.getMessage() + ")");
+    }
+    try {
+      document.verify(key, request.requester());
+      return Optional.empty();
+    } catch (EvidenceException e) {
+      return violation(Reason.KIND, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns the reason why a key of purpose {@code unwrap} refuses a document. */
+  public static String neverSigns(String key) {
+    return "key %s only unwraps, one capsule in each request, and never signs: use another key"
+        .formatted(key);
   }
 
   private static Optional<Violation> checkWithoutContent(KeyRecord key, SigningRequest request) {

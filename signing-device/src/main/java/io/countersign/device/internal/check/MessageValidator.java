@@ -45,6 +45,9 @@ public final class MessageValidator {
       require(m.prepare() != null && m.use() != null, "no request, or no batch or grant");
       require(m.use().parent() != null && m.use().content() != null, "no batch or grant");
       check(m.prepare());
+    } else if (message instanceof DeviceProtocol.DecryptPartially m) {
+      require(m.release() != null && m.content() != null, "no attempt or no content");
+      check(m.release());
     } else if (message instanceof SignPartially m) {
       check(m.request(), m.header());
       checkVotes(m.votes(), Threshold.DEVICES_MAX);

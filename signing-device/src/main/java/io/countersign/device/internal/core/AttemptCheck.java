@@ -8,6 +8,7 @@ import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
@@ -43,14 +44,40 @@ final class AttemptCheck {
   }
 
   /**
-   * Looks up the attempt and checks it.
+   * Looks up an attempt to sign, and checks it.
    *
    * @param header H, as given in the message
    * @throws RefusalException {@code attempt:unknown}, {@code header:hash}, {@code header:mode},
    *     {@code request:expired}, {@code request:vetoed}, those of {@link GroundsCheck}, {@code
-   *     record:other}, {@code share}, {@code header:revoked}
+   *     record:other}, {@code share}, {@code header:revoked}, {@code request:purpose}
    */
   Known require(
+      AttemptLedger ledger,
+      Octets request,
+      int number,
+      Octets header,
+      SigningMode mode,
+      Instant now) {
+    Known known = voted(ledger, request, number, header, mode, now);
+    if (known.key().record().unwraps()) {
+      throw new RefusalException(
+          Code.NOT_AUTHORIZED, "request:purpose", SigningRule.neverSigns(known.key().name()));
+    }
+    return known;
+  }
+
+  /** Like {@link #require}, for a key of purpose {@code unwrap} and for no other. */
+  Known requireUnwrap(
+      AttemptLedger ledger, Octets request, int number, Octets header, Instant now) {
+    Known known = voted(ledger, request, number, header, SigningMode.PARALLEL, now);
+    if (!known.key().record().unwraps()) {
+      throw new RefusalException(
+          Code.NOT_AUTHORIZED, "request:purpose", "key " + known.key().name() + " never unwraps");
+    }
+    return known;
+  }
+
+  private Known voted(
       AttemptLedger ledger,
       Octets request,
       int number,

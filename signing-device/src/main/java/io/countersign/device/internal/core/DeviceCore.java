@@ -60,6 +60,7 @@ import java.util.function.UnaryOperator;
  *   Prepare        all checks pass            log the vote, send Voted
  *   PrepareUse     the same, and it fits      the same; the vote binds a grant's slot
  *   SignPartially  voted, all t votes         log the release, compute, send PartiallySigned
+ *   DecryptPartially  the same, to unwrap     the same; the value is sealed to the requester
  *   SignHop        voted, all t votes, hops   log hop-start, compute, log hop-answer, send HopSigned
  *   Prove          released                   compute, log the proof, send Proved
  *   ProveHop       hop sent without a proof   as for Prove
@@ -202,6 +203,9 @@ public final class DeviceCore {
     }
     if (message instanceof SignPartially sign) {
       return partials.release(step, from, sign, received.now());
+    }
+    if (message instanceof DeviceProtocol.DecryptPartially decrypt) {
+      return partials.decrypt(step, from, decrypt, received.now());
     }
     if (message instanceof SignHop sign) {
       return chain.hop(step, from, sign, received.now());

@@ -1,5 +1,7 @@
 package io.countersign.device.internal.core;
 
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.thresholdrsa.Hop;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -33,6 +35,21 @@ public sealed interface Job {
 
   /** Computes the partial signature and signs it with the identity key. */
   record Partial(Octets request, int attempt, KeyId keyId, SessionHeader header) implements Job {
+    @Override
+    public Id id() {
+      return new Id(request, attempt, Kind.PARTIAL);
+    }
+  }
+
+  /** Computes a partial decryption with its proof, seals them to the requester and signs that. */
+  record Decrypt(
+      Octets request,
+      int attempt,
+      KeyId keyId,
+      SessionHeader header,
+      SigningRequest asked,
+      UnwrapDocument document)
+      implements Job {
     @Override
     public Id id() {
       return new Id(request, attempt, Kind.PARTIAL);
@@ -83,7 +100,7 @@ public sealed interface Job {
   /**
    * A partial signature.
    *
-   * @param y its value, as long as the modulus
+   * @param y its value, as long as the modulus; or a sealed partial decryption
    */
   record PartialMade(Octets y, Octets signature) implements Outcome {}
 

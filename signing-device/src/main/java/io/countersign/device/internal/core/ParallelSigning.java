@@ -4,7 +4,10 @@ import io.countersign.device.internal.core.AttemptCheck.Known;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.DeviceEvent.Released;
 import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.DeviceProtocol.DecryptPartially;
 import io.countersign.protocol.wire.DeviceProtocol.Prove;
 import io.countersign.protocol.wire.DeviceProtocol.SignPartially;
 import io.countersign.protocol.wire.Refusal.Code;
@@ -34,9 +37,31 @@ final class ParallelSigning {
     Known known =
         attempts.require(
             ledger, sign.request(), sign.attempt(), sign.header(), SigningMode.PARALLEL, now);
-    votes.check(known.key(), known.attempt(), sign.votes());
     Job job =
         new Job.Partial(known.request(), known.number(), known.record().keyId(), known.header());
+    return release(step, from, sign, known, job);
+  }
+
+  /** Releases the sealed partial decryption of the capsule that the device voted for. */
+  Step decrypt(Step step, String from, DecryptPartially decrypt, Instant now) {
+    AttemptLedger ledger = step.state().ledger();
+    SignPartially sign = decrypt.release();
+    Known known =
+        attempts.requireUnwrap(ledger, sign.request(), sign.attempt(), sign.header(), now);
+    SigningRequest asked = ledger.request(known.request()).orElseThrow().request();
+    Job job =
+        new Job.Decrypt(
+            known.request(),
+            known.number(),
+            known.record().keyId(),
+            known.header(),
+            asked,
+            UnwrapDocument.read(asked, decrypt.content()));
+    return release(step, from, sign, known, job);
+  }
+
+  private Step release(Step step, String from, SignPartially sign, Known known, Job job) {
+    votes.check(known.key(), known.attempt(), sign.votes());
     Released act =
         new Released(known.request(), known.number(), known.attempt().header(), sign.votes());
     return computations.begin(

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
+import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,9 @@ public record Review(
     Page page = new Page(full);
     if (UnlockDocument.isRequested(request)) {
       return UnlockReview.of(ring, request, content, page);
+    }
+    if (UnwrapDocument.isRequested(request)) {
+      return UnwrapReview.of(ring, request, content, page);
     }
     if (request.purpose().equals(Purposes.ADMIN)) {
       return AdminReview.of(ring, request, bytes, page);

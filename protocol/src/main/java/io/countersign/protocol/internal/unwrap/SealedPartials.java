@@ -1,0 +1,211 @@
+package io.countersign.protocol.internal.unwrap;
+
+import io.countersign.protocol.engine.AgreementKey;
+import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.evidence.AttemptPlan;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.KeyEpochs;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.unlock.SealedBox;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.CombineResult;
+import io.countersign.protocol.thresholdrsa.Combiner;
+import io.countersign.protocol.thresholdrsa.Enc;
+import io.countersign.protocol.thresholdrsa.EncodedMessage;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
+import io.countersign.protocol.thresholdrsa.KeyId;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PartialSignature;
+import io.countersign.protocol.thresholdrsa.ProofOfCorrectness;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SessionHeader;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The result of an unwrap request: the partial decryptions of t devices, each with its proof of
+ * correctness, sealed to the request's ephemeral key. Only the requester can check or combine them.
+ *
+ * @param keyId the sharing that the attempt used
+ * @param parts ascending by device
+ */
+public record SealedPartials(int attempt, Octets keyId, int row, List<Part> parts) {
+  /** The most bytes in one sealed value. */
+  public static final int MAX_SEALED = 16 * 1024;
+
+  private static final String CHECK = "unwrap:result";
+  private static final int SPKI_BYTES = 91;
+
+  /**
+   * One device's result.
+   *
+   * @param sealed a {@link SealedBox}, its one-time key first, that holds {@code y || c || z}
+   * @param signature the device's identity signature over {@link #signed}
+   */
+  public record Part(int device, Octets sealed, Octets signature) {}
+
+  /**
+   * The requester's findings.
+   *
+   * @param root the content of the capsule, which the caller wipes; empty if a value is wrong
+   * @param culprits the devices that signed a wrong value, at least one if there is no root
+   */
+  public record Opened(Optional<byte[]> root, List<String> culprits) {}
+
+  public SealedPartials {
+    parts = parts.stream().sorted(Comparator.comparingInt(Part::device)).toList();
+  }
+
+  /** Seals a device's partial decryption and its proof to the key that the document names. */
+  public static Octets seal(
+      UnwrapDocument document,
+      PublicRecord record,
+      HeaderHash header,
+      PartialSignature partial,
+      ProofOfCorrectness proof) {
+    byte[] plain = joined(partial.encode(record), proof.encode(record));
+    try {
+      SealedBox box =
+          SealedBox.seal(document.recipient(), context(header, partial.device()), plain);
+      return Octets.of(joined(box.ephemeral(), box.sealed()));
+    } finally {
+      Arrays.fill(plain, (byte) 0);
+    }
+  }
+
+  /** Returns {@code Enc("countersign/sealed-partial", H, device, sealed)}, which a device signs. */
+  public static Octets signed(HeaderHash header, int device, Octets sealed) {
+    return named(header, device).octets(sealed).toOctets();
+  }
+
+  /**
+   * Reads what {@link #encode} wrote.
+   *
+   * @throws EvidenceException {@code unwrap:result}
+   */
+  public static SealedPartials decode(Octets json) {
+    return Json.read(CHECK, json.toByteArray(), SealedPartials.class);
+  }
+
+  /** Returns the bytes that stand in place of a signature in the journal and the API. */
+  public Octets encode() {
+    return Octets.of(Json.write(this));
+  }
+
+  /**
+   * Verifies, decrypts and combines the values.
+   *
+   * @param recipient the private key of the document's recipient
+   * @throws EvidenceException {@code unwrap:result} if they are not what t devices of the key
+   *     signed for this request, which is no device's fault
+   */
+  public Opened open(
+      Ring ring, SignedRequest request, UnwrapDocument document, AgreementKey recipient) {
+    try {
+      Ring.KeySet key =
+          KeyEpochs.withKeyId(ring, new KeyId(keyId))
+              .filter(found -> found.name().equals(request.request().key()))
+              .orElseThrow(() -> new EvidenceException(CHECK, "it names unknown shares"));
+      PublicRecord record = key.sharing(SigningMode.PARALLEL).orElseThrow();
+      SessionHeader header = header(ring, key, record, request);
+      return combine(
+          key, record, header, document.message(request.request(), record, header), recipient);
+    } catch (CheckFailed | IllegalArgumentException wrong) {
+      throw new EvidenceException(CHECK, "it does not fit the request: " + wrong.getMessage());
+    }
+  }
+
+  /** Derives the attempt's header, and requires that each device signed its value under it. */
+  private SessionHeader header(
+      Ring ring, Ring.KeySet key, PublicRecord record, SignedRequest request) {
+    List<Integer> devices = parts.stream().map(Part::device).toList();
+    if (devices.stream().anyMatch(index -> index < 1 || index > key.n())) {
+      throw new EvidenceException(CHECK, "it names unknown devices");
+    }
+    SessionHeader header =
+        new AttemptPlan(attempt, SigningMode.PARALLEL, record.keyId(), record.epoch(), row, devices)
+            .header(key, request.request(), request.id());
+    record.checkHeader(header);
+    for (Part part : parts) {
+      String name = key.device(part.device()).name();
+      byte[] signed = signed(header.hash(), part.device(), part.sealed()).toByteArray();
+      if (ring.party(name)
+          .filter(party -> party.verify(signed, part.signature().toByteArray()))
+          .isEmpty()) {
+        throw new EvidenceException(CHECK, "it holds a value that " + name + " did not sign");
+      }
+    }
+    return header;
+  }
+
+  private Opened combine(
+      Ring.KeySet key,
+      PublicRecord record,
+      SessionHeader header,
+      EncodedMessage capsule,
+      AgreementKey recipient) {
+    List<PartialSignature> partials = new ArrayList<>();
+    Map<Integer, ProofOfCorrectness> proofs = new HashMap<>();
+    List<Integer> wrong = new ArrayList<>();
+    int k = record.modulusOctets();
+    for (Part part : parts) {
+      byte[] plain = unseal(part, header.hash(), recipient).orElseGet(() -> new byte[0]);
+      try {
+        partials.add(PartialSignature.decode(record, part.device(), slice(plain, 0, k)));
+        proofs.put(part.device(), ProofOfCorrectness.decode(record, slice(plain, k, plain.length)));
+      } catch (CheckFailed unreadable) {
+        wrong.add(part.device());
+      } finally {
+        Arrays.fill(plain, (byte) 0);
+      }
+    }
+    if (wrong.isEmpty()) {
+      Combiner combiner = new Combiner(record, Engines.best().publicPower());
+      if (combiner.combine(header, capsule, partials) instanceof CombineResult.Combined root) {
+        return new Opened(Optional.of(root.signature().octets().toByteArray()), List.of());
+      }
+      combiner
+          .blame(header, capsule, partials, proofs)
+          .culprits()
+          .forEach(c -> wrong.add(c.device()));
+    }
+    if (wrong.isEmpty()) {
+      throw new EvidenceException(CHECK, "all proofs hold, but the values do not open the capsule");
+    }
+    return new Opened(Optional.empty(), wrong.stream().map(i -> key.device(i).name()).toList());
+  }
+
+  private static Optional<byte[]> unseal(Part part, HeaderHash header, AgreementKey recipient) {
+    byte[] bytes = part.sealed().toByteArray();
+    return new SealedBox(slice(bytes, 0, SPKI_BYTES), slice(bytes, SPKI_BYTES, bytes.length))
+        .open(recipient, context(header, part.device()));
+  }
+
+  private static Octets context(HeaderHash header, int device) {
+    return named(header, device).toOctets();
+  }
+
+  private static Enc named(HeaderHash header, int device) {
+    return new Enc().text("countersign/sealed-partial").octets(header.octets()).number(device);
+  }
+
+  private static byte[] joined(Octets first, Octets second) {
+    byte[] both = Arrays.copyOf(first.toByteArray(), first.length() + second.length());
+    second.asBuffer().get(both, first.length(), second.length());
+    return both;
+  }
+
+  /** Returns as much of a range as there is. */
+  private static Octets slice(byte[] bytes, int from, int to) {
+    int end = Math.min(to, bytes.length);
+    return Octets.of(Arrays.copyOfRange(bytes, Math.min(from, end), end));
+  }
+}

@@ -1,0 +1,14 @@
+/**
+ * Secrets that only t devices together can unwrap, with a key of purpose {@code unwrap}.
+ *
+ * <ul>
+ *   <li>{@link WrappedSecret}: a secret encrypted for one requester, as it is stored.
+ *   <li>{@link UnwrapDocument}: the content of a request to unwrap it.
+ *   <li>{@link SealedPartials}: the devices' partial decryptions, which only the requester can
+ *       read.
+ * </ul>
+ */
+@NullMarked
+package io.countersign.protocol.internal.unwrap;
+
+import org.jspecify.annotations.NullMarked;
