@@ -1,0 +1,169 @@
+package io.countersign.service.internal.logon;
+
+import io.countersign.deploy.tls.TlsException;
+import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.policy.Caller;
+import java.io.IOException;
+import java.nio.CharBuffer;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns credentials into a caller. It needs no key, so it works while the service is sealed. Its
+ * methods block, and throw {@link ServiceException}. Thread-safe.
+ *
+ * <p>The names of users and groups are folded to lower case, because directories ignore case and a
+ * policy does not.
+ */
+public final class Authenticator {
+  static final int PASSWORD_MAX = 1024;
+  static final String RING = "ring:";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
+
+  /** Logons that may run or wait in one module, so that a slow one cannot take every thread. */
+  private static final int PER_MODULE = 8;
+
+  private final LogonConfig config;
+  private final Function<X509Certificate, Optional<String>> requesters;
+  private final Clock clock;
+  private final Throttle throttle = new Throttle();
+  private final Map<String, Semaphore> places = new ConcurrentHashMap<>();
+
+  /**
+   * @param requesters names the unrevoked requester for whom the current record pins a certificate
+   */
+  public Authenticator(
+      LogonConfig config, Function<X509Certificate, Optional<String>> requesters, Clock clock) {
+    this.config = config;
+    this.requesters = requesters;
+    this.clock = clock;
+  }
+
+  /** Checks a password with the one module that the name's prefix selects. */
+  public Caller byPassword(Peer peer, String name, char[] password) {
+    String[] parts = name.split(":", 2);
+    String folded = parts.length == 2 && NAME.matcher(parts[1]).matches() ? fold(name) : "";
+    String prefix = fold(parts[0]);
+    Optional<PasswordModule> module = folded.isEmpty() ? Optional.empty() : config.module(prefix);
+    String counted = module.isPresent() ? folded : "?";
+    Duration delay = throttle.delay(peer.address(), counted, clock.instant());
+    if (!delay.isZero()) {
+      throw Failures.throttled(delay);
+    }
+    Optional<Set<String>> groups =
+        module
+            .filter(unused -> isPassword(password))
+            .flatMap(found -> check(prefix, found, fold(parts[1]), password));
+    if (groups.isEmpty()) {
+      throttle.failed(peer.address(), counted, clock.instant());
+      throw Failures.wrongPassword();
+    }
+    return caller(prefix, parts[1], groups.get());
+  }
+
+  /** Accepts a requester's pinned certificate, or else one of a configured CA. */
+  public Caller byCertificate(Peer peer) {
+    Optional<Caller> requester = requester(peer);
+    if (requester.isPresent()) {
+      return requester.get();
+    }
+    if (peer.chain().isEmpty() || config.certificates().isEmpty()) {
+      throw Failures.wrongCertificate();
+    }
+    try {
+      return config
+          .certificates()
+          .get()
+          .check(peer.chain(), clock.instant())
+          .filter(subject -> NAME.matcher(subject.user()).matches())
+          .map(subject -> caller("cert", subject.user(), subject.groups()))
+          .orElseThrow(Failures::wrongCertificate);
+    } catch (IOException e) {
+      throw broken("cert", e);
+    }
+  }
+
+  Caller authenticate(Peer peer, Credentials credentials) {
+    if (credentials.equals(Credentials.CERTIFICATE)) {
+      return byCertificate(peer);
+    }
+    char[] password = credentials.password().toCharArray();
+    try {
+      return byPassword(peer, credentials.name(), password);
+    } finally {
+      Arrays.fill(password, '\0');
+    }
+  }
+
+  Optional<Caller> requester(Peer peer) {
+    return peer.chain().stream().findFirst().flatMap(requesters).map(n -> Caller.named(RING + n));
+  }
+
+  /** Returns true for a name without prefix in its folded form. */
+  static boolean isName(String name) {
+    return NAME.matcher(name).matches() && name.equals(fold(name));
+  }
+
+  /**
+   * An LDAP bind with an empty password succeeds as anonymous (RFC 4513, section 5.1.2), and some
+   * servers cut a password at a NUL.
+   */
+  private static boolean isPassword(char[] password) {
+    return password.length > 0
+        && password.length <= PASSWORD_MAX
+        && CharBuffer.wrap(password)
+            .codePoints()
+            .noneMatch(point -> point == 0 || Character.getType(point) == Character.SURROGATE);
+  }
+
+  private Optional<Set<String>> check(
+      String prefix, PasswordModule module, String user, char[] password) {
+    Semaphore free = places.computeIfAbsent(prefix, unused -> new Semaphore(PER_MODULE));
+    if (!free.tryAcquire()) {
+      throw Failures.unavailable("too many logons are in progress");
+    }
+    try {
+      return module.check(user, password);
+    } catch (IOException | TlsException e) {
+      throw broken(prefix, e);
+    } finally {
+      free.release();
+    }
+  }
+
+  private static ServiceException broken(String prefix, Exception cause) {
+    LOG.warn("logon module {} failed: {}", prefix, cause.getMessage());
+    return Failures.unavailable(
+        "logon module " + prefix + " failed, as the service's log explains");
+  }
+
+  /** Leaves out the groups that are not valid names. */
+  private static Caller caller(String prefix, String user, Set<String> groups) {
+    return new Caller(
+        prefix + ":" + fold(user),
+        groups.stream()
+            .filter(group -> NAME.matcher(group).matches())
+            .map(group -> prefix + ":" + fold(group))
+            .collect(Collectors.toSet()),
+        1);
+  }
+
+  private static String fold(String name) {
+    return name.toLowerCase(Locale.ROOT);
+  }
+}

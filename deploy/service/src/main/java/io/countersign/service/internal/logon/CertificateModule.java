@@ -1,0 +1,100 @@
+package io.countersign.service.internal.logon;
+
+import io.countersign.deploy.config.internal.TextFile;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertPathBuilder;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertStore;
+import java.security.cert.CertificateFactory;
+import java.security.cert.CollectionCertStoreParameters;
+import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509CertSelector;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Date;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1String;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+
+/**
+ * Accepts client certificates of the configured CAs (RFC 5280). The subject's only common name is
+ * the user, and its organizational units are the groups.
+ *
+ * @param crlFile read at every logon. It must hold a current CRL of each CA in the path.
+ */
+record CertificateModule(List<X509Certificate> authorities, Optional<Path> crlFile) {
+  private static final int CRL_MAX_BYTES = 8 * 1024 * 1024;
+
+  record Subject(String user, Set<String> groups) {}
+
+  /** Returns empty if the chain is not valid for a TLS client now. */
+  Optional<Subject> check(List<X509Certificate> chain, Instant now) throws IOException {
+    X509Certificate own = chain.get(0);
+    try {
+      List<String> usages = own.getExtendedKeyUsage();
+      if (usages == null || !usages.contains(KeyPurposeId.id_kp_clientAuth.getId())) {
+        return Optional.empty();
+      }
+      CertPathBuilder.getInstance("PKIX").build(parameters(chain, now));
+    } catch (CertPathBuilderException noValidPath) {
+      return Optional.empty();
+    } catch (GeneralSecurityException e) {
+      throw new IOException("a certificate or the CRL file is damaged: " + e.getMessage(), e);
+    }
+    X500Name subject = X500Name.getInstance(own.getSubjectX500Principal().getEncoded());
+    List<String> names = values(subject, BCStyle.CN);
+    return names.size() == 1
+        ? Optional.of(new Subject(names.get(0), Set.copyOf(values(subject, BCStyle.OU))))
+        : Optional.empty();
+  }
+
+  private PKIXBuilderParameters parameters(List<X509Certificate> chain, Instant now)
+      throws GeneralSecurityException, IOException {
+    X509CertSelector target = new X509CertSelector();
+    target.setCertificate(chain.get(0));
+    target.setCertificateValid(Date.from(now));
+    target.setKeyUsage(
+        new boolean[] {
+          /* digitalSignature */
+          true
+        });
+    PKIXBuilderParameters parameters =
+        new PKIXBuilderParameters(
+            authorities.stream().map(ca -> new TrustAnchor(ca, null)).collect(Collectors.toSet()),
+            target);
+    parameters.setDate(Date.from(now));
+    parameters.setRevocationEnabled(crlFile.isPresent());
+    List<Object> known = new ArrayList<>(chain);
+    if (crlFile.isPresent()) {
+      byte[] crls = TextFile.bytes(crlFile.get(), CRL_MAX_BYTES);
+      if (crls.length > CRL_MAX_BYTES) {
+        throw new IOException(crlFile.get() + " is larger than 8 MiB: use a CA with fewer entries");
+      }
+      known.addAll(
+          CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(crls)));
+    }
+    parameters.addCertStore(
+        CertStore.getInstance("Collection", new CollectionCertStoreParameters(known)));
+    return parameters;
+  }
+
+  private static List<String> values(X500Name subject, ASN1ObjectIdentifier type) {
+    return Arrays.stream(subject.getRDNs())
+        .flatMap(rdn -> Arrays.stream(rdn.getTypesAndValues()))
+        .filter(pair -> pair.getType().equals(type))
+        .map(pair -> pair.getValue() instanceof ASN1String text ? text.getString() : "")
+        .toList();
+  }
+}

@@ -1,0 +1,59 @@
+package io.countersign.service.internal.logon;
+
+import io.countersign.service.internal.ServiceException;
+import java.time.Duration;
+
+/** The errors of logon. None tells whether a name exists. */
+final class Failures {
+  private Failures() {}
+
+  static ServiceException malformed() {
+    return ServiceException.badRequest(
+        "send {\"name\": \"PREFIX:NAME\", \"password\": \"...\"}, or {} with a client certificate");
+  }
+
+  static ServiceException wrongPassword() {
+    return new ServiceException(
+        401,
+        "logon-failed",
+        "the name or the password is wrong: check both, and the name's prefix, as in ldap:billing");
+  }
+
+  static ServiceException wrongCertificate() {
+    return new ServiceException(
+        401,
+        "logon-failed",
+        "no valid client certificate was presented: use one that the service trusts, or send a"
+            + " name and a password");
+  }
+
+  static ServiceException throttled(Duration delay) {
+    return new ServiceException(
+        429,
+        "throttled",
+        "too many logons failed: try again in " + delay.plusMillis(999).toSeconds() + " s");
+  }
+
+  static ServiceException unavailable(String cause) {
+    return new ServiceException(503, "logon-unavailable", cause + ": try again later");
+  }
+
+  static ServiceException invalidToken(String cause) {
+    return new ServiceException(401, "token-invalid", cause + ": log on again");
+  }
+
+  static ServiceException expiredToken() {
+    return new ServiceException(401, "token-expired", "the token has expired: log on again");
+  }
+
+  static ServiceException wrongProof() {
+    return new ServiceException(
+        401,
+        "proof-invalid",
+        "the header Countersign-Proof is missing, wrong or was used before: send a new one");
+  }
+
+  static ServiceException notRenewable(String detail) {
+    return new ServiceException(409, "not-renewable", detail);
+  }
+}

@@ -1,0 +1,95 @@
+package io.countersign.service.internal.logon;
+
+import io.countersign.deploy.config.Problems;
+import io.countersign.deploy.config.internal.Section;
+import io.countersign.deploy.web.internal.PemIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/** The block {@code service.logon} of {@code node.conf}. A module is on if its block is there. */
+public final class LogonConfig {
+  private final Optional<Path> usersFile;
+  private final Map<String, PasswordModule> modules = new HashMap<>();
+  private final Optional<CertificateModule> certificates;
+
+  private LogonConfig(Section logon, Problems problems) {
+    usersFile = block(logon, "local", problems, LogonConfig::local);
+    usersFile.ifPresent(file -> modules.put("local", new LocalModule(file)));
+    block(logon, "ldap", problems, LdapSettings::read)
+        .ifPresent(settings -> modules.put("ldap", new LdapModule(settings)));
+    block(logon, "radius", problems, RadiusSettings::read)
+        .ifPresent(settings -> modules.put("radius", new RadiusModule(settings)));
+    certificates = block(logon, "cert", problems, LogonConfig::cert);
+  }
+
+  public static LogonConfig read(Section logon, Problems problems) {
+    return new LogonConfig(logon, problems);
+  }
+
+  public Optional<Path> usersFile() {
+    return usersFile;
+  }
+
+  Optional<PasswordModule> module(String prefix) {
+    return Optional.ofNullable(modules.get(prefix));
+  }
+
+  Optional<CertificateModule> certificates() {
+    return certificates;
+  }
+
+  private static <T> Optional<T> block(
+      Section logon, String key, Problems problems, BiFunction<Section, Problems, T> reader) {
+    if (!logon.has(key)) {
+      return Optional.empty();
+    }
+    Section block = logon.object(key);
+    T settings = reader.apply(block, problems);
+    block.close();
+    return Optional.of(settings);
+  }
+
+  private static Path local(Section local, Problems problems) {
+    Path file = local.path("users-file");
+    if (Files.exists(file)) {
+      problems.secret("users-file", file);
+    }
+    return file;
+  }
+
+  private static CertificateModule cert(Section cert, Problems problems) {
+    Optional<Path> crls =
+        cert.has("crl-file") ? Optional.of(cert.path("crl-file")) : Optional.empty();
+    crls.ifPresent(file -> problems.trusted("crl-file", file));
+    return new CertificateModule(authorities(cert, problems), crls);
+  }
+
+  static List<X509Certificate> authorities(Section block, Problems problems) {
+    Path file = block.path("ca-file");
+    try {
+      return problems.trusted("ca-file", file) ? PemIdentity.certificates(file) : List.of();
+    } catch (IOException e) {
+      problems.add("ca-file: " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  static Path secret(Section block, String key, Problems problems) {
+    Path file = block.path(key);
+    problems.secret(key, file);
+    return file;
+  }
+
+  static Duration timeout(Section block) {
+    return block.duration(
+        "timeout", Duration.ofSeconds(3), Duration.ofMillis(10), Duration.ofSeconds(30));
+  }
+}
