@@ -24,6 +24,7 @@ export async function activityPage(visit) {
   const week = visit.params[0] === 'week';
   const unit = week ? 'hour' : 'minute';
   const values = h('div');
+  const details = h('details', { class: 'card' }, h('summary', {}, 'Show the values as a table'), values);
   const tabs = h('div', { class: 'tabs' },
     h('a', { href: '#/activity', 'aria-current': week ? null : 'page' }, '3 hours'),
     h('a', { href: '#/activity/week', 'aria-current': week ? 'page' : null }, '7 days'));
@@ -37,6 +38,7 @@ export async function activityPage(visit) {
       [times[at], ...[accepted, signed, refused, expired].map(count), ...[p50, p95].map((value) => (signed ? latency(value) : '–'))]);
     const busy = rows.filter((row) => row.slice(1, 5).some((value) => value !== '0'));
     fill(values, table(`Requests by ${unit}`, ['Time', 'Accepted', 'Signed', 'Refused', 'Expired', 'Median', '95th percentile'], busy.reverse()));
+    details.hidden = !busy.length;
     const origin = `Counted since the coordinator started on ${dateTime(since)}.`;
     if (!busy.length) return card(null, empty('No requests in this period', origin));
     return [
@@ -54,8 +56,7 @@ export async function activityPage(visit) {
       h('p', { class: 'muted small' }, `It includes the time that approvers take. ${origin}`)),
     ];
   });
-  return h('div', { class: 'stack' }, pageHead('Activity', 'Throughput and latency, as the coordinator reports them.', tabs), charts,
-    h('details', { class: 'card' }, h('summary', {}, 'Show the values as a table'), values));
+  return h('div', { class: 'stack' }, pageHead('Activity', 'Throughput and latency, as the coordinator reports them.', tabs), charts, details);
 }
 
 /** @param {import('./routes.js').Visit} visit */

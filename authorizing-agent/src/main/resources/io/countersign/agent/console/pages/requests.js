@@ -25,6 +25,9 @@ const STEPS = {
   omitted: ['Some steps are left out', 'neutral'],
 };
 
+/** @param {number} seconds */
+const elapsed = (seconds) => (seconds < 1 ? 'less than a second' : duration(seconds));
+
 /** @param {import('./routes.js').Visit} visit */
 export async function requestsPage(visit) {
   const [after] = visit.params;
@@ -55,7 +58,7 @@ export function timelinePage(visit) {
         !isOver(view) && view.missing && h('li', { class: 'neutral' }, h('strong', {}, 'Now'), h('div', { class: 'muted' }, safeText(sentence(view.missing)))))),
       card('Request', facts([
         ['Key', safeText(view.key)], ['Asked by', safeText(view.requester)], ['Size', sizeOf(view.size)], ['Approvals', approvals(view)],
-        view.ended ? ['Took', duration(view.ended - view.accepted)] : ['Expires', time(view.notAfter)],
+        view.ended ? ['Took', elapsed(view.ended - view.accepted)] : ['Expires', time(view.notAfter)],
         view.reason && ['Reason', safeText(view.reason)],
         ['Digest', h('code', {}, safeText(view.digest))], ['Id', h('code', {}, safeText(view.id))],
       ]))),
@@ -71,7 +74,7 @@ function stepItem({ time: when, what, who, devices, detail }, start) {
   const by = who && (what === 'accepted' ? ` from ${who}` : ` by ${who}`);
   return h('li', { class: tone },
     h('div', { class: 'row between' }, h('strong', {}, safeText(title + by)),
-      h('span', { class: 'muted small', title: dateTime(when) }, when > start ? `after ${duration(when - start)}` : dateTime(when))),
+      h('span', { class: 'muted small', title: dateTime(when) }, what === 'accepted' ? dateTime(when) : `after ${elapsed(when - start)}`)),
     devices.length > 0 && h('div', { class: 'muted' }, safeText(`${devices.length === 1 ? 'Device' : 'Devices'} ${devices.join(', ')}`)),
     detail && h('div', { class: 'muted' }, safeText(detail)));
 }

@@ -25,7 +25,7 @@ const ago = (millis) => (millis < 0 ? '–' : millis < 1500 ? 'just now' : `${du
 /** @param {import('./routes.js').Visit} visit */
 export async function ringPage(visit) {
   const { ring } = visit.session;
-  return h('div', { class: 'stack' }, pageHead('Ring', `${ring.name}, as its coordinator sees it now.`),
+  return h('div', { class: 'stack' }, pageHead('Ring', `The ring ${ring.name}, as its coordinator sees it now.`),
     await live(visit, '', (/** @type {Overview} */ { status, nodes, margins }) => {
       const devices = status.devices.filter((device) => device.state !== 'revoked')
         .map((device) => ({ role: '', site: '', answerMillis: -1, heartbeatMillis: -1, ...nodes.find((node) => node.name === device.name), ...device }))

@@ -192,7 +192,7 @@ function standing(ring, { request }, view) {
   const awaited = ring.agents.filter((at) => !ring.revokes(at) && serves(ring, request, at) && !isOwn(ring, request, at.name))
     .map((at) => at.name).filter((name) => !approved.includes(name) && !refused.includes(name));
   /** @param {string[]} names */
-  const members = (names) => [...new Set(names)].filter((name) => ring.agent(name)).map((name) => member(ring, name)).join(', ') || 'Nobody';
+  const members = (names) => (names.length ? [...new Set(names)].filter((name) => ring.agent(name)).map((name) => h('div', {}, member(ring, name))) : 'Nobody');
   const why = view.reason || view.missing;
   return [
     h('div', { class: 'row between small' }, stateBadge(view.state), approvals(view)),
