@@ -1,0 +1,188 @@
+// A ring without devices: properly signed records and requests, and a coordinator that a test can make lie.
+import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import { EventEmitter, once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+export const PAGES = new URL('../../../authorizing-agent/src/main/resources/io/countersign/agent/console/', import.meta.url);
+export const COORDINATOR = 'coordinator';
+export const NODE = 'agents-1';
+const DEVICES = ['amber', 'basalt', 'cobalt', 'dune', 'ember'];
+const ALG = 'RSASSA-PKCS1-v1_5-SHA256';
+
+const { makeKeys } = await import(new URL('core/keys.js', PAGES));
+const { firstState } = await import(new URL('core/record.js', PAGES));
+
+export const sha256 = (bytes) => createHash('sha256').update(bytes).digest('hex');
+export const spki = ({ publicKey }) => publicKey.export({ type: 'spki', format: 'der' }).toString('hex');
+export const payloadOf = (text) => JSON.parse(Buffer.from(text.split('.')[1], 'base64url'));
+const now = () => Math.floor(Date.now() / 1000);
+const encoded = (value) => Buffer.from(JSON.stringify(value)).toString('base64url');
+const idOf = (payload) => sha256(JSON.stringify(payload));
+
+function jws(pair, type, payload) {
+  const alg = pair.publicKey.asymmetricKeyType === 'rsa' ? 'RS256' : 'ES256';
+  const input = `${encoded({ alg, kid: sha256(Buffer.from(spki(pair), 'hex')).slice(0, 32), typ: `countersign-${type}+jws` })}.${encoded(payload)}`;
+  return `${input}.${sign('sha256', Buffer.from(input), { key: pair.privateKey, dsaEncoding: 'ieee-p1363' }).toString('base64url')}`;
+}
+
+/** Changes fields of a signed object, and keeps its signature. */
+export const altered = (text, fields) => text.replace(/\..*\./, `.${encoded({ ...payloadOf(text), ...fields })}.`);
+
+/** Describes a document as a request or a batch does. */
+export const described = (name, content) => ({ name, purpose: 'document', alg: ALG, size: Buffer.byteLength(content), digest: sha256(content) });
+
+export class MockRing {
+  passPhrase = 'tulip anvil harbour seventeen';
+  admin = generateKeyPairSync('rsa', { modulusLength: 2048 });
+  parties = Object.fromEntries([...DEVICES, COORDINATOR, NODE, 'build'].map((name) => [name, generateKeyPairSync('ec', { namedCurve: 'P-256' })]));
+  /** By id: `view`, `request`, `content` and `review`. A test may change each. */
+  requests = new Map();
+  /** The payloads of the approvals and dissents that arrived. */
+  received = [];
+  /** Fills the overview's fields of free text, if set. */
+  freeText = null;
+  #changes = new EventEmitter().setMaxListeners(0);
+  #version = 1;
+
+  /** Makes a ring in which ada and ben approve. Only ada has a bundle. */
+  static async create() {
+    const ring = new MockRing();
+    const role = (name) => ({ [COORDINATOR]: 'coordinator', [NODE]: 'agents', build: 'requester' })[name] ?? 'device';
+    const modulus = Buffer.from(ring.admin.publicKey.export({ format: 'jwk' }).n, 'base64url').toString('hex');
+    const keys = [['swa', 'admin'], ['release', 'document,x509']].map(([name, purpose]) => ({
+      record: jws(ring.admin, 'key', {
+        v: 1, name, version: 1, purpose, threshold: 3, families: {}, algorithms: { parallel: [ALG] }, quorums: {}, digestOnly: true, imported: false,
+        devices: DEVICES.map((device, index) => ({ index, name: device, serial: '', identity: '' })),
+      }),
+      families: [{ modulus, publicExponent: 65537 }], holders: DEVICES, deleted: false,
+    }));
+    const parties = Object.entries(ring.parties).map(([name, pair]) =>
+      ({ name, role: role(name), address: '', identity: spki(pair), agreement: spki(pair), tls: '', formerTls: '', revoked: false }));
+    const guards = DEVICES.map((device) => ({ device, sources: [COORDINATOR], need: 1 }));
+    const first = { v: 1, ring: 'release', sequence: 0, previous: '0'.repeat(64), issued: now() - 86_400, parties, agents: [], keys, guards };
+    ring.pin = idOf(first);
+    const { card, bundle } = await makeKeys('ada', ring.pin, ring.passPhrase);
+    const agents = Object.entries({ ada: Buffer.from(card.userKey).toString('hex'), ben: spki(ring.admin) }).flatMap(([name, userKey]) =>
+      DEVICES.map((device) => ({ name, device, node: '', userKey, notAfter: now() + 9e6, revoked: false, keys: ['swa', 'release'] })));
+    ring.bundle = bundle;
+    ring.records = [jws(ring.admin, 'ring', first)];
+    ring.addPeople(first, agents);
+    return ring;
+  }
+
+  addPeople(first, agents) {
+    const { lists, policy, issued } = firstState(Buffer.from(JSON.stringify(first)), this.pin);
+    const kept = (part) =>
+      (Array.isArray(part) ? { size: part.length, set: [] } : Object.fromEntries(Object.entries(part).map(([name, each]) => [name, kept(each)])));
+    const added = (list) => ({ size: list.length, set: list.map((entry, at) => ({ at, entry })) });
+    const changes = JSON.stringify({
+      record: { ...kept(lists), agents: added(agents) },
+      policy: { ...kept(policy), people: added([{ name: 'ada' }, { name: 'ben' }]) },
+      consents: {},
+    });
+    this.records.push(jws(this.admin, 'ring', { v: 3, ring: 'release', sequence: 1, previous: this.pin, issued, length: changes.length, offset: 0, changes }));
+  }
+
+  /** Returns a properly signed record that could follow the last. */
+  nextRecord() {
+    const last = payloadOf(this.records.at(-1));
+    return jws(this.admin, 'ring', { ...last, sequence: last.sequence + 1, previous: idOf(last) });
+  }
+
+  /** Adds a request. `fields` replace those that the requester signs, and `review` those of the node's description. */
+  ask(name, text, fields = {}, review = {}) {
+    const payload = {
+      v: 1, key: 'release', mode: 'any', ...described(name, text), form: 'content', requester: 'build',
+      notBefore: now() - 600, notAfter: now() + 85_000, nonce: randomBytes(16).toString('hex'), ...fields,
+    };
+    const { key, digest, size, requester, notBefore, notAfter } = payload;
+    const id = idOf(payload);
+    const view = {
+      id, name, key, algorithm: ALG, digest, size, requester, state: 'collecting', missing: 'waits for ada', culprits: [], reason: '',
+      people: { have: 1, need: 2, approved: ['ben'], declined: [] }, accepted: notBefore, notAfter, ended: 0,
+    };
+    const asked = { id, view, request: jws(this.parties.build, 'request', payload), content: Buffer.from(text), review };
+    this.requests.set(id, asked);
+    this.changed();
+    return asked;
+  }
+
+  changed() {
+    this.#version++;
+    this.#changes.emit('change');
+  }
+
+  get views() {
+    return [...this.requests.values()].map(({ view }) => view).reverse();
+  }
+
+  review({ request, entry }) {
+    const { review } = this.requests.get(idOf(payloadOf(request)));
+    return { kind: 'text', title: 'text', changes: [], items: [], cut: false, warnings: [], ...(entry === undefined && review) };
+  }
+
+  history() {
+    const records = this.records.map(payloadOf).map((record) => ({ sequence: record.sequence, issued: record.issued, hash: idOf(record), changes: [] }));
+    return { ring: 'release', current: records.length - 1, records: records.reverse() };
+  }
+
+  /** Answers as the coordinator's API does. */
+  async answer(target, { evidence }) {
+    const { pathname, searchParams } = new URL(target, 'mock://coordinator');
+    const [, , area, id, part] = pathname.split('/');
+    if (area === 'challenge') return { challenge: '0'.repeat(32) };
+    if (area === 'records') return this.records[id] && { record: this.records[id] };
+    if (id === 'delegations' || id === 'rehearsal') return { delegations: [], questions: [] };
+    if (searchParams.has('wait') && (id || searchParams.get('since') === String(this.#version))) {
+      await Promise.race([once(this.#changes, 'change'), sleep(2000, null, { ref: false })]);
+    }
+    if (!id) return { requests: this.views, tag: String(this.#version) };
+    const asked = this.requests.get(id);
+    if (part === 'content') return asked?.content;
+    if (evidence) this.#take(asked.view.people, evidence.split(' ').map(payloadOf));
+    return asked && { view: asked.view, request: asked.request };
+  }
+
+  #take(people, words) {
+    this.received.push(...words);
+    const [{ agent, act = 'approve', reason }] = words;
+    people.approved = [...people.approved.filter((name) => name !== agent), ...(act === 'approve' ? [agent] : [])];
+    people.have = people.approved.length;
+    if (act === 'refuse') people.declined.push({ agent, lasting: true, reason });
+    this.changed();
+  }
+
+  overview(target) {
+    const [, , , area, id] = target.split('?')[0].split('/');
+    const texts = this.freeText ?? [];
+    if (area === 'activity') {
+      const points = Array.from({ length: 180 }, (_, at) => {
+        const signed = Math.round(9 + 7 * Math.sin(at / 14) + (at * at) % 5);
+        const p50 = 900 + (at * 137) % 700;
+        return { time: now() - (now() % 60) - (179 - at) * 60, accepted: signed + 1, signed, refused: at % 11 ? 0 : 2, expired: 0, p50, p95: p50 + 90 * signed };
+      });
+      return { since: points[0].time, points };
+    }
+    if (area === 'expiries') {
+      return { time: now(), expiries: ['ada', 'ben', ...texts].map((name, at) => ({ kind: 'card', name, notAfter: now() + 9e5 + at * 5e6 })) };
+    }
+    if (area && !id) return { requests: this.views.slice(0, 50), total: this.requests.size, next: '' };
+    if (area) {
+      const { view } = this.requests.get(id);
+      const steps = [['accepted', 'build', [], ''], ['approved', 'ben', DEVICES, ''], ...texts.map((text) => ['refused', text, [text], text])];
+      return { view, timeline: steps.map(([what, who, devices, detail], at) => ({ time: view.accepted + 140 * at, what, who, devices, detail })) };
+    }
+    const alarms = texts.map((event) => ({ event, count: 1 }));
+    return {
+      status: {
+        record: 1, coordinator: COORDINATOR, halted: texts.join(' '), open: this.requests.size,
+        devices: DEVICES.map((name, at) => ({ name, state: at === 2 ? 'down' : 'up', reason: '', alarms: at ? [] : alarms })),
+        keys: ['swa', 'release'].map((name) => ({ name, purpose: name === 'swa' ? 'admin' : 'document', bits: 3072, usable: 4 })),
+      },
+      nodes: [...DEVICES, COORDINATOR, NODE, ...texts].map((name, at) => ({
+        name, role: DEVICES[at] ? 'device' : name, site: texts.at(-at) ?? ['north', 'south', 'west'][(at >> 1) % 3], answerMillis: at === 2 ? 3e5 : 400, heartbeatMillis: at === 2 ? 3e5 : 900,
+      })),
+      margins: ['swa', 'release'].map((key) => ({ key, devices: DEVICES, threshold: 3, spare: 1, needed: texts })),
+    };
+  }
+}
