@@ -177,12 +177,15 @@ final class CaRoutes {
   }
 
   private <T> CompletionStage<T> lookUp(CaService.Work<T> work) {
-    return service
-        .lookUp(work)
-        .exceptionally(
-            failure -> {
-              throw failed(failure);
-            });
+    return orUnwritable(service.lookUp(work));
+  }
+
+  /** Turns a failure of the storage into a {@link Problem}. */
+  static <T> CompletionStage<T> orUnwritable(CompletionStage<T> work) {
+    return work.exceptionally(
+        failure -> {
+          throw failed(failure);
+        });
   }
 
   private static RuntimeException failed(Throwable failure) {

@@ -85,7 +85,7 @@ final class Routes {
   private static final String CHUNK_TOO_LARGE = "HTTP chunk size exceeds";
 
   /** Paths that a card may call by itself, by the segment after {@code v1}. */
-  private static final Set<String> FOR_CARDS = Set.of("inbox", "records");
+  private static final Set<String> FOR_CARDS = Set.of("inbox", "records", "attachments");
 
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
 
@@ -102,6 +102,7 @@ final class Routes {
   private final DelegationRoutes delegations;
   private final TokenRoutes tokens;
   private final CaRoutes authority;
+  private final AttachmentRoutes attachments;
   private final OverviewRoutes overview;
   private final Optional<SealedRoutes> sealed;
   private final AgentCalls calls;
@@ -129,6 +130,7 @@ final class Routes {
     this.requests = new RequestRoutes(setup, asker, bodies, evidence);
     this.calls = new AgentCalls(setup, System::nanoTime);
     this.authority = new CaRoutes(CaService.get(system), ring, bodies);
+    this.attachments = new AttachmentRoutes(CaService.get(system), setup, bodies);
     this.delegations = new DelegationRoutes(setup, asker, bodies, calls);
     this.inbox = new InboxRoutes(setup, asker, bodies, calls, authority, delegations);
     this.rehearsal = new RehearsalRoutes(asker, bodies, calls);
@@ -163,8 +165,8 @@ final class Routes {
         request -> {
           if (!isByCardAlone(request)) {
             throw Problem.badRequest(
-                "a sealed call must be GET /v1/challenge, or a call of /v1/inbox or /v1/records"
-                    + " that an approver's card signed");
+                "a sealed call must be GET /v1/challenge, or a call of /v1/inbox, /v1/records or"
+                    + " /v1/attachments that an approver's card signed");
           }
           return byCard(
               request, (response, card) -> response.addAttribute(SealedRoutes.CARD, card));
@@ -243,12 +245,19 @@ final class Routes {
                 pathPrefix("inbox", () -> inbox.routes(request, Optional.of(card))),
                 path(
                     segment("records").slash(segment()),
-                    sequence ->
-                        onGet(
-                            () -> {
-                              String unused = calls.caller(request, Optional.empty());
-                              return records.showToCard(sequence);
-                            }))));
+                    sequence -> onCardGet(request, () -> records.showToCard(sequence))),
+                path(
+                    segment("attachments").slash(segment()),
+                    sha256 -> onCardGet(request, () -> attachments.show(sha256)))));
+  }
+
+  /** Spends the card's call, and then reads. */
+  private Route onCardGet(HttpRequest request, Supplier<CompletionStage<HttpResponse>> read) {
+    return onGet(
+        () -> {
+          String unused = calls.caller(request, Optional.empty());
+          return read.get();
+        });
   }
 
   /** Identifies the requester by the access token if there is one, else by the certificate. */
@@ -271,6 +280,7 @@ final class Routes {
         pathPrefix("requests", () -> requests.routes(request, requester)),
         pathPrefix("inbox", () -> inbox.routes(request, Optional.empty())),
         pathPrefix("records", () -> records.routes(request)),
+        pathPrefix("attachments", () -> attachments.routes(request, requester)),
         pathPrefix("tokens", () -> tokens.routes(request, requester)),
         pathPrefix(
             "keys", () -> pathPrefix(segment(), name -> keyRoutes(request, requester, name))),

@@ -172,6 +172,10 @@ class ApiDescriptionTest {
                 "/v1/inbox/delegations/revocation",
                 delegation.revocation(certificate.get())));
     calls.put("delegations", () -> api.send("/v1/delegations", "", ""));
+    Octets text = Octets.of(DOCUMENT);
+    String attachment = new String(Json.write(Map.of("content", text)), StandardCharsets.UTF_8);
+    calls.put("storeAttachment", () -> api.send("/v1/attachments", attachment, ""));
+    calls.put("showAttachment", () -> api.send("/v1/attachments/" + text.sha256().hex(), "", ""));
     calls.put(
         "sealed",
         () -> {
@@ -253,6 +257,7 @@ class ApiDescriptionTest {
               .replace("{id}", "0".repeat(64))
               .replace("{name}", "main")
               .replace("{serial}", "1")
+              .replace("{sha256}", "0".repeat(64))
               .replace("{n}", "999");
 
       HttpResponse<String> response =
@@ -276,6 +281,7 @@ class ApiDescriptionTest {
               .replace("{id}", "0".repeat(64))
               .replace("{name}", "none")
               .replace("{serial}", "1")
+              .replace("{sha256}", "0".repeat(64))
               .replace("{n}", "999");
       HttpResponse<String> response =
           operation.method().equals("post")

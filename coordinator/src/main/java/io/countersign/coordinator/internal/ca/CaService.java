@@ -63,6 +63,11 @@ public final class CaService implements akka.actor.Extension {
     T on(CaDatabase database) throws IOException;
   }
 
+  /** Work on a folder of the storage that is not the database's. It may block. */
+  public interface StorageWork<T> {
+    T on(CaStorage storage) throws IOException;
+  }
+
   private interface Check {
     void run() throws IOException;
   }
@@ -101,6 +106,14 @@ public final class CaService implements akka.actor.Extension {
 
   public <T> CompletionStage<T> lookUp(Work<T> work) {
     return run(work, reader);
+  }
+
+  public <T> CompletionStage<T> reading(StorageWork<T> work) {
+    return run(db -> work.on(storage), reader);
+  }
+
+  public <T> CompletionStage<T> writing(StorageWork<T> work) {
+    return run(db -> work.on(storage), writer);
   }
 
   /**
