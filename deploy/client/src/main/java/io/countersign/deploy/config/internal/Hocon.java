@@ -7,6 +7,7 @@ import io.countersign.protocol.wire.Refusal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -30,12 +31,35 @@ public final class Hocon {
    * few lines to gigabytes.
    */
   public static Config parse(Path file, Consumer<String> problems) {
+    return text(file, problems)
+        .map(text -> parse(text, file.toString(), problems))
+        .orElseGet(ConfigFactory::empty);
+  }
+
+  /**
+   * Returns a file's text without a byte-order mark and with LF line ends, or reports a problem.
+   */
+  public static Optional<String> text(Path file, Consumer<String> problems) {
     try {
-      byte[] octets = TextFile.bytes(file, MOST_OCTETS);
-      String text = new String(octets, StandardCharsets.UTF_8).replaceAll("\r\n?", "\n");
-      if (octets.length > MOST_OCTETS) {
-        problems.accept("it has more than " + MOST_OCTETS + " bytes");
-      } else if (text.lines().anyMatch(line -> line.length() > LONGEST_LINE)) {
+      byte[] bytes = TextFile.bytes(file, MOST_OCTETS);
+      if (bytes.length <= MOST_OCTETS) {
+        return Optional.of(new String(bytes, StandardCharsets.UTF_8).replaceAll("\r\n?", "\n"));
+      }
+      problems.accept("it has more than " + MOST_OCTETS + " bytes");
+    } catch (IOException e) {
+      problems.accept("it cannot be read: " + e);
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Like {@link #parse(Path, Consumer)}, for a text of bounded length.
+   *
+   * @param origin names the text in messages
+   */
+  public static Config parse(String text, String origin, Consumer<String> problems) {
+    try {
+      if (text.lines().anyMatch(line -> line.length() > LONGEST_LINE)) {
         problems.accept("one of its lines has more than " + LONGEST_LINE + " characters");
       } else if (text.contains("${")) {
         problems.accept("it refers to other values with ${...}: write the values themselves");
@@ -46,7 +70,7 @@ public final class Hocon {
         return ConfigFactory.parseString(
             text,
             ConfigParseOptions.defaults()
-                .setOriginDescription(file.toString())
+                .setOriginDescription(origin)
                 .setIncluder(new NoIncludes()));
       }
     } catch (com.typesafe.config.ConfigException e) {
@@ -54,8 +78,6 @@ public final class Hocon {
           "it is not HOCON: " + Refusal.shown(String.valueOf(e.getMessage()), LONGEST_REASON));
     } catch (StackOverflowError e) { // The parser recurses once for each level.
       problems.accept("it is no configuration: it is nested thousands of levels deep");
-    } catch (IOException e) {
-      problems.accept("it cannot be read: " + e);
     }
     return ConfigFactory.empty();
   }

@@ -1,6 +1,8 @@
 package io.countersign.service.internal.policy;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The terms on which a call is allowed. {@code translate} has both sides, {@code random} neither.
@@ -10,4 +12,10 @@ import java.util.Optional;
  * @param outgoing present if the operation {@linkplain Operation#produces produces}
  */
 public record Decision(
-    int line, DataType type, Optional<Protection> incoming, Optional<Protection> outgoing) {}
+    int line, DataType type, Optional<Protection> incoming, Optional<Protection> outgoing) {
+
+  /** Returns the incoming and the outgoing protection, as far as they are present. */
+  public List<Protection> sides() {
+    return Stream.concat(incoming.stream(), outgoing.stream()).toList();
+  }
+}

@@ -11,13 +11,15 @@ import java.util.Set;
  * @param formerMechanisms mechanisms that are still accepted in incoming data
  * @param cache the time for which an unwrapped key may stay in memory; zero for one call
  * @param exportable true if the ring's administrators may order an export
+ * @param importable true if a security officer may put in a key, which becomes current
  */
 public record Label(
     String name,
     Mechanism mechanism,
     Set<Mechanism> formerMechanisms,
     Duration cache,
-    boolean exportable) {
+    boolean exportable,
+    boolean importable) {
   public Label {
     formerMechanisms = Set.copyOf(formerMechanisms);
   }

@@ -1,0 +1,105 @@
+package io.countersign.service.internal.policy;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Checks the rules of a policy against each other. */
+public final class Consistency {
+  /** Data of one type that travels in one direction, under one kind of mechanism. */
+  private record Flow(String from, String to, String type, Mechanism.Kind kind) {}
+
+  private record Use(int line, Flow flow, Protection protection) {
+    static Use of(Rule rule, Protection side) {
+      Flow flow = new Flow(side.from(), side.to(), rule.sentence().type(), side.mechanism().kind());
+      return new Use(rule.decision().line(), flow, side);
+    }
+  }
+
+  private Consistency() {}
+
+  static void check(List<Rule> rules, Findings findings) {
+    Map<Sentence, Decision> terms = new HashMap<>();
+    Map<String, Use> firstUses = new HashMap<>();
+    for (Rule rule : rules) {
+      Decision own = rule.decision();
+      Decision first = terms.computeIfAbsent(rule.sentence(), sentence -> own);
+      if (!first.incoming().equals(own.incoming()) || !first.outgoing().equals(own.outgoing())) {
+        findings.add(
+            own.line(),
+            "line %d allows '%s' on other terms: give both the same, or use another type"
+                .formatted(first.line(), rule.sentence()));
+      }
+      for (Protection side : own.sides()) {
+        Use use = Use.of(rule, side);
+        for (Label label : side.labels()) {
+          checkSharing(label, firstUses.computeIfAbsent(label.name(), name -> use), use, findings);
+        }
+      }
+    }
+  }
+
+  /**
+   * Unmanaged data states no direction or type, so only its key keeps it apart from other data. A
+   * caller who may sign unmanaged data could also forge managed data of the same key.
+   */
+  private static void checkSharing(Label label, Use first, Use use, Findings findings) {
+    boolean managed = first.protection().managed();
+    if (managed != use.protection().managed() || (!managed && !first.flow().equals(use.flow()))) {
+      findings.add(
+          use.line(),
+          "label %s is also used on line %d: unmanaged data needs a label of its own for each direction and type"
+              .formatted(label.name(), first.line()));
+    }
+  }
+
+  /** Returns the things in a valid policy that are probably mistakes. */
+  public static List<String> warnings(Policy policy) {
+    Map<Flow, List<Use>> readers =
+        policy.rules().stream()
+            .flatMap(rule -> rule.decision().incoming().map(side -> Use.of(rule, side)).stream())
+            .collect(Collectors.groupingBy(Use::flow));
+    Set<String> unused = new TreeSet<>(policy.labels().keySet());
+    Set<Integer> warned = new HashSet<>();
+    List<String> warnings = new ArrayList<>();
+    for (Rule rule : policy.rules()) {
+      rule.decision().sides().forEach(side -> side.labels().forEach(l -> unused.remove(l.name())));
+      rule.decision()
+          .outgoing()
+          .map(side -> Use.of(rule, side))
+          .filter(made -> isUnreadable(made, readers.getOrDefault(made.flow(), List.of())))
+          .filter(made -> warned.add(made.line()))
+          .ifPresent(
+              made ->
+                  warnings.add(
+                      "line %d: no rule accepts the output of '%s'"
+                          .formatted(made.line(), rule.sentence())));
+    }
+    unused.forEach(label -> warnings.add("no rule uses label " + label));
+    return warnings;
+  }
+
+  /**
+   * Without a rule for its flow, data may still be read elsewhere, with a public or exported key.
+   */
+  private static boolean isUnreadable(Use made, List<Use> readers) {
+    Protection output = made.protection();
+    if (readers.isEmpty()) {
+      return made.flow().kind() != Mechanism.Kind.SIGNATURE
+          && !output.label().exportable()
+          && !output.label().importable();
+    }
+    return readers.stream()
+        .map(Use::protection)
+        .noneMatch(
+            input ->
+                input.managed() == output.managed()
+                    && input.ringKey() == output.ringKey()
+                    && input.accepts(output.key(), output.mechanism()));
+  }
+}

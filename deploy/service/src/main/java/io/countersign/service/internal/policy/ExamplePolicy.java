@@ -1,0 +1,25 @@
+package io.countersign.service.internal.policy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
+/** The policy of a trial, in which {@link #USER} may do everything that the rules offer. */
+public final class ExamplePolicy {
+  public static final String USER = "local:demo";
+
+  private ExamplePolicy() {}
+
+  /** Returns the text, with serial 1. */
+  public static String text(String domain, String ringKey) {
+    try (InputStream in = ExamplePolicy.class.getResourceAsStream("example.conf")) {
+      return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
+          .replace("domain = trial", "domain = " + domain)
+          .replace("ring-key = main", "ring-key = " + ringKey);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.countersign.service.internal.policy;
+
+import com.typesafe.config.Config;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.internal.Hocon;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads and validates a policy. Every method throws a {@link ConfigException} if it is invalid. */
+public final class PolicyReader {
+  /** The most sentences that the rules may spell out. */
+  private static final int MOST_RULES = 20_000;
+
+  private PolicyReader() {}
+
+  public static Policy read(Path file) {
+    return parse(text(file), file.toString());
+  }
+
+  /** Returns the text that the record's hash covers: no byte-order mark, and LF line ends. */
+  public static String text(Path file) {
+    Findings findings = new Findings();
+    String text = Hocon.text(file, findings::add).orElse("");
+    findings.throwIfAny(file.toString());
+    return text;
+  }
+
+  public static Policy parse(String text) {
+    return parse(text, "the policy");
+  }
+
+  /**
+   * @param origin names the text in messages
+   */
+  public static Policy parse(String text, String origin) {
+    Findings findings = new Findings();
+    PlainSyntax.checkCharacters(text, findings);
+    findings.throwIfAny(origin);
+    Config config = Hocon.parse(text, origin, findings::add);
+    findings.throwIfAny(origin);
+    PlainSyntax.checkKeys(text, findings);
+    findings.throwIfAny(origin);
+
+    Block file = new Block(config.root(), 1, findings);
+    file.require("domain", "serial", "rules");
+    String domain = file.name("domain").orElse("");
+    String serial = file.text("serial").orElse("1");
+    if (!serial.matches("[1-9][0-9]{0,14}")) {
+      file.problem("serial", "serial must be a whole number from 1, of up to 15 digits");
+    }
+    Definitions defined = new Definitions(file);
+    List<Rule> rules = rules(file, defined);
+    Map<Role, Callers> roles = roles(file.block("roles"), defined);
+    file.close();
+    findings.throwIfAny(origin);
+    Consistency.check(rules, findings);
+    findings.throwIfAny(origin);
+    return new Policy(domain, Long.parseLong(serial), defined.labels(), rules, roles);
+  }
+
+  private static List<Rule> rules(Block file, Definitions defined) {
+    List<Rule> rules = new ArrayList<>();
+    for (Block entry : file.blocks("rules")) {
+      rules.addAll(new RuleReader(entry, defined).read());
+      if (rules.size() > MOST_RULES) {
+        file.problem("rules", "the rules allow over " + MOST_RULES + " sentences: add a domain");
+        break;
+      }
+    }
+    return rules;
+  }
+
+  private static Map<Role, Callers> roles(Block block, Definitions defined) {
+    Map<Role, Callers> roles = new EnumMap<>(Role.class);
+    for (Role role : Role.values()) {
+      roles.put(role, defined.callers(block, role.toString(), block.texts(role.toString())));
+    }
+    block.close();
+    return roles;
+  }
+}
