@@ -47,7 +47,6 @@ import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.coordinator.internal.token.TokenCache;
 import io.countersign.coordinator.internal.token.TokenStore;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NoticeLog;
 import io.countersign.protocol.log.GroupCommitter;
@@ -115,9 +114,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     this.tokens = new TokenCache(setup.clock());
     this.index =
         new RequestIndex(
-            setup.limits(),
-            () -> setup.ring().inForce(Role.REQUESTER).size() > 1,
-            setup.standbys());
+            setup.limits(), () -> setup.ring().submitters().size() > 1, setup.standbys());
     InstantSource monotonicClock =
         new MonotonicClock(setup.clock().instant(), () -> NodeClock.nanosOf(setup.clock()));
     this.statusViews = new StatusViews(setup, monotonicClock);

@@ -5,7 +5,6 @@ import io.countersign.coordinator.internal.event.EventSerializer;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import java.io.IOException;
@@ -127,8 +126,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
 
   private Optional<String> whyOverShare(String requester) {
     int count = held.getOrDefault(requester, 0);
-    if (count < bounds.full() / 4 * 3
-        || ring.filter(r -> r.inForce(Role.REQUESTER).size() > 1).isEmpty()) {
+    if (count < bounds.full() / 4 * 3 || ring.filter(r -> r.submitters().size() > 1).isEmpty()) {
       return Optional.empty();
     }
     lookAgain();

@@ -402,6 +402,13 @@ public final class Ring {
     return view.policy;
   }
 
+  /** Returns the unrevoked requesters and services. */
+  public List<Party> submitters() {
+    return view.parties.values().stream()
+        .filter(p -> p.role().submitsRequests() && !p.revoked())
+        .toList();
+  }
+
   /** Returns the domains, nodes and engines of the crypto service. */
   public Services services() {
     return view.policy.services();

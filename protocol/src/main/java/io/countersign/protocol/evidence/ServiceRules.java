@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * admin key, and forbid the return of an older policy.
  */
 final class ServiceRules {
-  private static final String UNWRAP = "unwrap";
+
   private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
   private static final Pattern PUBLIC_KEY = Pattern.compile("[0-9a-f]{64,4096}");
@@ -65,10 +65,9 @@ final class ServiceRules {
           is.nodes().contains(node), "it moves the service " + node.name() + " from its domain");
     }
     for (Services.Engine old : was.engines()) {
-      Services.Engine removed =
-          new Services.Engine(old.name(), old.domain(), old.kind(), old.fingerprint(), true);
+
       require(
-          is.engines().contains(old) || is.engines().contains(removed),
+          is.engines().contains(old) || is.engines().contains(old.removedNow()),
           "it changes the engine %s, which can only be removed, and only for good"
               .formatted(old.name()));
     }
@@ -153,7 +152,7 @@ final class ServiceRules {
 
   private static boolean unwraps(RingView ring, String name) {
     Ring.KeySet key = ring.keys.get(name);
-    return key != null && key.record().purposes().contains(UNWRAP);
+    return key != null && key.record().unwraps();
   }
 
   private static <T> void requireNames(String what, List<T> entries, Function<T, String> name) {

@@ -57,6 +57,11 @@ public record Services(
       String name, String domain, String kind, String fingerprint, boolean removed) {
     public static final String SOFTWARE = "software";
     public static final String PKCS11 = "pkcs11";
+
+    /** Returns a copy that is removed. */
+    public Engine removedNow() {
+      return new Engine(name, domain, kind, fingerprint, true);
+    }
   }
 
   /**

@@ -141,7 +141,7 @@ public interface PeerPolicy {
 
       @Override
       public void requireCalling(Ring.Party party) {
-        if (party.role() != Role.REQUESTER) {
+        if (!party.role().submitsRequests()) {
           throw new PinningException(
               "tls:role",
               party.name() + " may not use the API, because its role is " + party.role().label());

@@ -2,9 +2,7 @@ package io.countersign.deploy.cli.internal.admin;
 
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.ceremony.PlanFile;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.ceremony.CeremonyResult;
 import io.countersign.deploy.cli.internal.ceremony.PlanOutput;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
@@ -15,16 +13,8 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.PlanKey;
-import io.countersign.protocol.ceremony.internal.PublicDataSize;
-import io.countersign.protocol.engine.IdentitySigner;
-import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -75,7 +65,7 @@ final class AddKeyCommand implements Callable<Integer> {
       Session session = updater.session();
       FurtherKeys further = new FurtherKeys(options.home(), session.ring(), Console::say, clock);
       if (output.isPresent()) {
-        Plan plan = checked(further.plan(file), session.ring(), updater);
+        Plan plan = KeyDealing.checked(further.plan(file), updater);
         PlanOutput.write(plan, output.get(), file);
         unlock
             .mode()
@@ -90,28 +80,19 @@ final class AddKeyCommand implements Callable<Integer> {
       if (PlanFile.isOfOneCeremony(file)) {
         return add(FurtherKeys.ofTranscript(file), updater);
       }
-      DealtKeys before = DealtKeys.of(file, session.keys().records());
-      WaitingNote waiting = before.transcript();
-      Optional<List<String>> added = before.namesIn(session.ring());
-      if (added.isPresent()) {
-        return waiting.endWith(updater.apply(RingChange::of, done(added.get())));
-      }
-      Optional<Path> earlier = waiting.read().map(Path::of).filter(Files::exists);
-      Path transcript =
-          earlier.isPresent()
-              ? earlier.get()
-              : dealt(further, checked(further.plan(file), session.ring(), updater));
-      Outcome made = FurtherKeys.ofTranscript(transcript);
-      before.remember(made.further());
-      waiting.write(transcript.toAbsolutePath().toString());
-      return waiting.endWith(add(made, updater));
+      KeyDealing dealing = new KeyDealing(updater, further, file);
+      Optional<List<String>> added = dealing.added();
+      return dealing.endWith(
+          added.isPresent()
+              ? updater.apply(RingChange::of, done(added.get()))
+              : add(dealing.deal(this::dealt), updater));
     }
   }
 
   private int add(Outcome made, RingUpdater updater) throws IOException, InterruptedException {
     Session session = updater.session();
     return updater.apply(
-        ring -> change(ring, made.further(), session.keys().identity()),
+        ring -> change(made, session),
         done(made.further().stream().map(key -> key.record().name()).toList()));
   }
 
@@ -119,54 +100,18 @@ final class AddKeyCommand implements Callable<Integer> {
     return "added keys: " + String.join(", ", keys);
   }
 
-  /**
-   * Rejects a plan whose keys would not fit in the configuration record, before any share is dealt.
-   */
-  private static Plan checked(Plan plan, Ring ring, RingUpdater updater)
-      throws IOException, InterruptedException {
-    List<PlanKey> added =
-        plan.keys().stream().filter(key -> !key.name().equals(RingRecord.SWA)).toList();
-    for (Plan.Seat device : plan.seats()) {
-      long held =
-          ring.keysOf(device.name()).size()
-              + added.stream().filter(key -> key.devices().contains(device.name())).count();
-      if (held > Ring.MAX_KEYS_PER_DEVICE) {
-        throw new CommandFailure(
-            ExitCode.LOCAL,
-            "%s would hold shares of %s keys, at most %s: delete keys first, or use other devices"
-                .formatted(device.name(), held, Ring.MAX_KEYS_PER_DEVICE));
-      }
-    }
-    for (PlanKey key : plan.keys()) {
-      updater.requireVersion(
-          key.purposes().recordVersion(), "of the purposes of key " + key.name());
-    }
-    long json =
-        Json.write(ring.record()).length + added.stream().mapToLong(PublicDataSize::of).sum();
-    if (json / 3 * 4 > Wire.MAX_CONTENT) { // A record is signed in base64.
-      updater.requireVersion(2, RingUpdater.TOO_LARGE);
-    }
-    return plan;
-  }
-
-  private Path dealt(FurtherKeys further, Plan plan) throws IOException, InterruptedException {
-    CeremonyResult.require(further.deal(plan));
-    Path transcript = further.transcript(plan);
+  private void dealt(Path transcript) {
     Console.say(
         "the devices have their shares. If this command stops before the keys are added, resume"
             + " with "
             + Shell.line("countersign", "admin", "add-key", transcript.toString())
             + unlock.mode().map(mode -> " --unlock " + mode).orElse(""));
-    return transcript;
   }
 
-  private RingChange change(Ring ring, List<Outcome.FurtherKey> keys, IdentitySigner asking) {
-    RingChange change = RingChange.of(ring);
-    for (Outcome.FurtherKey key : keys) {
-      if (!DealtKeys.isIn(ring, key.record())) {
-        change.addKey(key.record(), key.families(), key.holders(), key.agents(), asking);
-        RingChange unused = unlock.addTo(change, key.record().name());
-      }
+  private RingChange change(Outcome made, Session session) {
+    RingChange change = RingChange.of(session.ring());
+    for (String key : KeyDealing.addTo(change, made, session)) {
+      change = unlock.addTo(change, key);
     }
     return change;
   }

@@ -26,6 +26,7 @@ import io.countersign.deploy.cli.internal.policy.AllowCopyCommand;
 import io.countersign.deploy.cli.internal.policy.CertificateCommand;
 import io.countersign.deploy.cli.internal.policy.ClassCommands;
 import io.countersign.deploy.cli.internal.policy.EndDelegationCommand;
+import io.countersign.deploy.cli.internal.policy.EngineCommands;
 import io.countersign.deploy.cli.internal.policy.KeySettingsCommand;
 import io.countersign.deploy.cli.internal.policy.LimitsCommand;
 import io.countersign.deploy.cli.internal.policy.ManufacturerCommands;
@@ -85,6 +86,8 @@ import picocli.CommandLine.Parameters;
       RulesCommand.class,
       ManufacturerCommands.class,
       ClassCommands.class,
+      EngineCommands.class,
+      ExportKeyCommand.class,
       CertificateCommand.class,
       AddRequesterCommand.class,
       AddNodeCommand.class,

@@ -115,9 +115,14 @@ public final class GuardOptions {
     return lines;
   }
 
-  private static List<GuardPolicy> current(Ring ring, List<String> devices) {
+  /** A service is left out of a change of all guards that erases or asks satellites. */
+  private List<GuardPolicy> current(Ring ring, List<String> devices) {
+    boolean onlyForDevices =
+        eraseAfter != null || satellites != null || needSatellites != null || eraseWhenOff != null;
     return devices.isEmpty()
-        ? ring.record().guards()
+        ? ring.record().guards().stream()
+            .filter(guard -> !onlyForDevices || ring.services().domainOf(guard.device()).isEmpty())
+            .toList()
         : devices.stream().map(device -> current(ring, device)).toList();
   }
 

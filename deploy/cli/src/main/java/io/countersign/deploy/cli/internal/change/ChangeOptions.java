@@ -52,6 +52,13 @@ public final class ChangeOptions {
           "Ask the admin key's usual quorums, even if the change concerns only a local class.")
   private boolean notLocal;
 
+  /** Returns options for a step of another command. */
+  public static ChangeOptions waiting(Duration wait) {
+    ChangeOptions options = new ChangeOptions();
+    options.wait = wait;
+    return options;
+  }
+
   boolean isNotLocal() {
     return notLocal;
   }

@@ -9,9 +9,11 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Services;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,11 +26,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add-node",
     description = {
-      "Add coordinators, agents' nodes, sources or satellites.",
+      "Add nodes that hold no shares, such as a crypto service.",
       "Their join requests come from 'countersign node new'. Running nodes accept them without a"
           + " restart. The options for a node's own settings apply with --local.",
       "Example: countersign admin add-node beat-4.join",
       "Example: countersign admin add-node beat-4 --local --role heartbeat",
+      "Example: countersign admin add-node crypto-1.join --domain payments --key release",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -40,6 +43,7 @@ public final class AddNodeCommand implements Callable<Integer> {
   @Mixin private Handover handover = new Handover();
 
   @Mixin private NodeSettings settings = new NodeSettings();
+  @Mixin private ServiceOptions service = new ServiceOptions();
 
   @Parameters(
       paramLabel = "FILE",
@@ -50,7 +54,7 @@ public final class AddNodeCommand implements Callable<Integer> {
   @Option(
       names = "--role",
       paramLabel = "ROLE",
-      description = "With --local: coordinator, agents, heartbeat or satellite.")
+      description = "With --local: coordinator, agents, heartbeat, satellite or service.")
   private String role = "";
 
   @Option(
@@ -63,7 +67,8 @@ public final class AddNodeCommand implements Callable<Integer> {
 
   @Option(
       names = "--no-guards",
-      description = "Change no guard. Use 'admin guard' once the node runs.")
+      description =
+          "Change no guard, and give a service none. Use 'admin guard' once the node runs.")
   private boolean noGuards;
 
   @Option(
@@ -93,7 +98,12 @@ public final class AddNodeCommand implements Callable<Integer> {
                       .map(GuardPolicy::device)
                       .filter(device -> !now.revokes(device))
                       .toList();
-      List<String> warnings = new ArrayList<>();
+      if (service.isGiven() && !has(requests, Role.SERVICE)) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, "--domain, --test, --unwrap-key and --key are only for a service");
+      }
+      ServiceJoin join = new ServiceJoin(updater, service, requests, !noGuards);
+      List<String> warnings = new ArrayList<>(join.warnings());
       if (has(requests, Role.COORDINATOR)) {
         requireDatabase(updater);
         if (Stream.concat(
@@ -118,7 +128,10 @@ public final class AddNodeCommand implements Callable<Integer> {
               .anyMatch(
                   device ->
                       now.guard(device)
-                          .filter(guard -> guard.satellites().isEmpty())
+                          .filter(
+                              guard ->
+                                  guard.satellites().isEmpty()
+                                      && now.services().domainOf(device).isEmpty())
                           .isPresent())) {
         warnings.add(
             "A device that gets its first satellite signs nothing, and no further record, until"
@@ -126,11 +139,13 @@ public final class AddNodeCommand implements Callable<Integer> {
                 + " 'admin guard --satellites'.");
       }
       handover.prepare(updater, options, requests, files, options.home(), settings);
-      return updater.apply(
-          ring -> PartyChanges.addNodes(ring, requests, guarded),
-          warnings,
-          "the ring has "
-              + requests.stream().map(JoinRequest::name).collect(Collectors.joining(", ")));
+      join.provideUnwrapKey(handover.isLocal() ? Optional.of(options.home()) : Optional.empty());
+      return join.endWith(
+          updater.apply(
+              ring -> join.addTo(PartyChanges.addNodes(ring, requests, guarded), ring),
+              warnings,
+              "the ring has "
+                  + requests.stream().map(JoinRequest::name).collect(Collectors.joining(", "))));
     }
   }
 
@@ -143,10 +158,7 @@ public final class AddNodeCommand implements Callable<Integer> {
     if (wanted == Role.COORDINATOR) {
       requireDatabase(updater);
     }
-    coordinators(updater).stream()
-        .flatMap(part -> part.database().stream())
-        .findFirst()
-        .ifPresent(settings::defaultTo);
+    databases(updater, wanted).findFirst().ifPresent(settings::defaultTo);
     settings.check(updater.ring());
     settings.requireComplete(
         wanted, updater.ring().inForce(Role.COORDINATOR).size() + files.size());
@@ -155,6 +167,21 @@ public final class AddNodeCommand implements Callable<Integer> {
       requests.add(Handover.localRequest(updater.ring(), options.home(), name, wanted));
     }
     return requests;
+  }
+
+  /** Returns the databases of the local nodes with which a new one would share its state. */
+  private Stream<NodeConfig.DatabasePart> databases(RingUpdater updater, Role wanted) {
+    if (wanted != Role.SERVICE) {
+      return coordinators(updater).stream().flatMap(part -> part.database().stream());
+    }
+    Optional<Services.Domain> domain = Optional.of(service.domain(updater.ring()));
+    return Installer.nodes(updater.folder()).stream()
+        .filter(node -> updater.ring().services().domainOf(node.node()).equals(domain))
+        .flatMap(
+            node ->
+                node.part() instanceof NodeConfig.ServicePart part
+                    ? part.database().stream()
+                    : Stream.empty());
   }
 
   private static List<NodeConfig.CoordinatorPart> coordinators(RingUpdater updater) {

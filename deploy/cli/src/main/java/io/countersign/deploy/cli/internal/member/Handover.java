@@ -40,6 +40,13 @@ final class Handover {
 
   @Mixin private JoinOptions join = new JoinOptions();
 
+  /** Returns the handover to a party on this machine. */
+  static Handover local() {
+    Handover handover = new Handover();
+    handover.local = true;
+    return handover;
+  }
+
   boolean isLocal() {
     return local;
   }
@@ -80,7 +87,10 @@ final class Handover {
       newcomer.create(
           role,
           role == Role.REQUESTER ? "" : free.get(0).toString(),
-          role == Role.COORDINATOR ? free.get(1).toString() : "",
+          role == Role.COORDINATOR
+                  || (role == Role.SERVICE && ServiceOptions.model(ring).isPresent())
+              ? free.get(1).toString()
+              : "",
           Clock.systemUTC().instant());
     }
     return newcomer.request();
@@ -104,14 +114,25 @@ final class Handover {
             ? Optional.empty()
             : Optional.of(output(join.output(), requests.get(0).name(), files, options));
     Map<String, String> apis = new LinkedHashMap<>();
+    Map<String, String> guards = new LinkedHashMap<>();
     requests.stream()
         .filter(request -> !request.api().isEmpty())
-        .forEach(request -> apis.put(request.name(), request.api()));
+        .forEach(
+            request ->
+                (request.role() == Role.SERVICE ? guards : apis)
+                    .put(request.name(), request.api()));
     updater.whenSigned(
         () -> {
-          Welcome welcome = Welcome.of(updater.session(), updater.folder()).withApis(apis);
+          guards.keySet().removeIf(service -> updater.ring().guard(service).isEmpty());
+          Welcome welcome =
+              Welcome.of(updater.session(), updater.folder()).withApis(apis).withGuards(guards);
           if (file.isPresent()) {
             write(welcome, file.get(), updater.ring(), "node install").forEach(updater::report);
+            if (!guards.isEmpty()) {
+              Console.say(
+                  "run that command on each heartbeat source's machine too, so that it sends to "
+                      + String.join(", ", guards.keySet()));
+            }
           }
           if (local) {
             updater.report(

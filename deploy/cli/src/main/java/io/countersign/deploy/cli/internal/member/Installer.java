@@ -163,9 +163,10 @@ public final class Installer {
     Path conf = making.resolve(configName(role));
     String ownApi = newcomer.request().api();
     Map<String, Endpoint> apis =
-        ownApi.isEmpty()
-            ? apis(ring, welcome.apis())
-            : Map.of(party.name(), Endpoint.parse(ownApi));
+        role.submitsRequests() ? apis(ring, welcome.apis()) : new LinkedHashMap<>();
+    if (!ownApi.isEmpty() && (role != Role.SERVICE || ring.guard(party.name()).isPresent())) {
+      apis.put(party.name(), Endpoint.parse(ownApi));
+    }
     PrivateFiles.replace(conf, PartyFiles.config(ring, party, apis));
     if (role == Role.REQUESTER) {
       NodeKeys.open(NodeConfigReader.readClient(conf).sources(), clock).close();
@@ -197,8 +198,8 @@ public final class Installer {
   }
 
   /**
-   * Gives the parties in this home the records that they lack, requesters the coordinators'
-   * addresses, and heartbeat sources those of new devices.
+   * Gives the parties in this home the records that they lack, requesters and services the
+   * coordinators' addresses, and heartbeat sources those of new devices.
    *
    * @param apis API addresses by coordinator, which override those that a requester has
    * @return the names of the parties whose files changed
@@ -211,6 +212,15 @@ public final class Installer {
       }
       if (node.part() instanceof NodeConfig.HeartbeatPart source) {
         addTargets(node.node(), source);
+      } else if (node.part() instanceof NodeConfig.ServicePart service
+          && setApis(
+              folder.node(node.node()).config(),
+              "service.api",
+              node.recordFile(),
+              service.api(),
+              apis)
+          && !updated.contains(node.node())) {
+        updated.add(node.node());
       }
     }
     if (Files.isDirectory(folder.path())) {
@@ -239,30 +249,42 @@ public final class Installer {
       throws IOException {
     ClientConfig client = NodeConfigReader.readClient(conf);
     boolean changed = welcome.copyTo(client.recordFile());
-    // The requester may have later records than the welcome file.
+    changed |= setApis(conf, "api", client.recordFile(), client.coordinators(), overrides);
+    return changed ? Optional.of(client.requester()) : Optional.empty();
+  }
+
+  /** Brings a list of coordinators up to date, and returns true if the file changed. */
+  private boolean setApis(
+      Path conf,
+      String key,
+      Path recordFile,
+      List<ClientConfig.Coordinator> listed,
+      Map<String, String> overrides)
+      throws IOException {
+    // The party may have later records than the welcome file.
     Ring latest = ring.snapshot();
-    RecordFolder.beside(client.recordFile()).obey(latest);
+    RecordFolder.beside(recordFile).obey(latest);
     Map<String, String> known = new LinkedHashMap<>();
-    client.coordinators().forEach(one -> known.put(one.name(), one.api().toString()));
+    listed.forEach(one -> known.put(one.name(), one.api().toString()));
     welcome.apis().forEach(known::putIfAbsent);
     known.putAll(overrides);
     List<ClientConfig.Coordinator> wanted =
         apis(latest, known).entrySet().stream()
             .map(one -> new ClientConfig.Coordinator(one.getKey(), one.getValue()))
             .toList();
-    if (!wanted.isEmpty() && !wanted.equals(client.coordinators())) {
+    if (!wanted.isEmpty() && !wanted.equals(listed)) {
       ConfigFile config = new ConfigFile(conf);
       config.set(
-          "api",
+          key,
           wanted.stream()
               .map(
                   one ->
                       "{ coordinator = \"%s\", %s }"
                           .formatted(one.name(), ConfigFile.fields(one.api())))
               .toList());
-      changed |= config.save();
+      return config.save();
     }
-    return changed ? Optional.of(client.requester()) : Optional.empty();
+    return false;
   }
 
   /** Returns the API addresses of the unrevoked coordinators among these, after their moves. */

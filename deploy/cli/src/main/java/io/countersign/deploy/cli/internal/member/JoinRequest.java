@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  *
  * @param v version, 1
  * @param party the entry that the record is to list
- * @param api a coordinator's API address, or where a guarded device listens for heartbeats;
- *     otherwise empty
+ * @param api a coordinator's API address, or where a guarded device or service listens for
+ *     heartbeats; otherwise empty
  */
 record JoinRequest(int v, RingRecord.PartyEntry party, String api) {
   static final int VERSION = 1;
@@ -114,7 +114,9 @@ record JoinRequest(int v, RingRecord.PartyEntry party, String api) {
       throw new IllegalArgumentException(
           "every node needs --address HOST:PORT, and a requester has none");
     }
-    if (role != Role.DEVICE && api.isEmpty() == (role == Role.COORDINATOR)) {
+    if (role != Role.DEVICE
+        && role != Role.SERVICE
+        && api.isEmpty() == (role == Role.COORDINATOR)) {
       throw new IllegalArgumentException(
           "a coordinator needs --api HOST:PORT, and no other role has one");
     }

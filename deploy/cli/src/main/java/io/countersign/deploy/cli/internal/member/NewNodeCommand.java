@@ -42,7 +42,7 @@ public final class NewNodeCommand implements Callable<Integer> {
       required = true,
       paramLabel = "ROLE",
       description =
-          "requester, coordinator, agents, heartbeat or satellite; to replace one, also"
+          "requester, coordinator, agents, heartbeat, satellite or service; to replace one, also"
               + " message-server.")
   private String role = "";
 
@@ -59,6 +59,12 @@ public final class NewNodeCommand implements Callable<Integer> {
   private String api = "";
 
   @Option(
+      names = "--heartbeats",
+      paramLabel = "HOST:PORT",
+      description = "Where a service listens for heartbeats (UDP). Without it, it gets no guard.")
+  private String heartbeats = "";
+
+  @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
       description = "The join request (default: NAME.join).")
@@ -73,6 +79,12 @@ public final class NewNodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    boolean isService = role(role) == Role.SERVICE;
+    if (!(isService ? api : heartbeats).isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--heartbeats is only for a service, whose API is at its --address, not at --api");
+    }
     Newcomer newcomer = Newcomer.of(Installer.requireOwn(options.home()), name);
     OutputFile file =
         OutputFile.of(
@@ -84,7 +96,8 @@ public final class NewNodeCommand implements Callable<Integer> {
     file.write(
         Octets.of(
             newcomer
-                .create(role(role), address, api, Clock.systemUTC().instant())
+                .create(
+                    role(role), address, isService ? heartbeats : api, Clock.systemUTC().instant())
                 .getBytes(StandardCharsets.US_ASCII)));
     String words = newcomer.request().words();
     if (options.json()) {
@@ -105,8 +118,8 @@ public final class NewNodeCommand implements Callable<Integer> {
     } catch (EvidenceException e) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "--role must be requester, coordinator, agents, heartbeat, satellite or message-server,"
-              + " got '"
+          "--role must be requester, coordinator, agents, heartbeat, satellite, service or"
+              + " message-server, got '"
               + Name.printable(label)
               + "'");
     }

@@ -52,7 +52,7 @@ final class NodeSettings {
   @Option(
       names = "--database-url",
       paramLabel = "URL",
-      description = "For a coordinator: JDBC URL of the shared PostgreSQL database.")
+      description = "For a coordinator or service: JDBC URL of the shared PostgreSQL database.")
   private String url = "";
 
   @Option(
@@ -80,13 +80,13 @@ final class NodeSettings {
     return switch (role) {
       case SATELLITE -> !operators.isEmpty();
       case HEARTBEAT -> !targets.isEmpty();
-      case COORDINATOR -> !url.isEmpty();
+      case COORDINATOR, SERVICE -> !url.isEmpty();
       case AGENTS -> !heldKeys.isEmpty() || console.isGiven();
       default -> false;
     };
   }
 
-  /** Uses another coordinator's database, unless one was given. */
+  /** Uses another node's database, unless one was given. */
   void defaultTo(NodeConfig.DatabasePart database) {
     if (url.isEmpty()) {
       url = database.url();
@@ -179,7 +179,7 @@ final class NodeSettings {
           Objects.requireNonNull(password),
           PrivateFiles.folder(config.folder().resolve("keys")).resolve("database.password"));
       config.set(
-          "coordinator.database",
+          role.label() + ".database",
           "{ url = %s, user = %s, password-file = keys/database.password }"
               .formatted(ConfigUtil.quoteString(url), ConfigUtil.quoteString(user)));
     }

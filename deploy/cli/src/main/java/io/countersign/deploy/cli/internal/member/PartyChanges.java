@@ -86,7 +86,9 @@ final class PartyChanges {
                               + Name.printable(device)
                               + "' is not a device with a guard: see 'countersign status'"));
       for (JoinRequest request : requests) {
-        guard = using(guard, request.name(), request.role());
+        if (request.role() != Role.SATELLITE || ring.services().domainOf(device).isEmpty()) {
+          guard = using(guard, request.name(), request.role());
+        }
       }
       change.guard(guard);
     }

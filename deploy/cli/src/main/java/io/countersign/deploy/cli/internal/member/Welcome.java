@@ -67,6 +67,11 @@ record Welcome(
                 guard ->
                     guards.putIfAbsent(
                         node.node(), node.listen().host() + ":" + guard.listen().port()));
+      } else if (node.part() instanceof NodeConfig.ServicePart service) {
+        service
+            .guard()
+            .ifPresent(
+                at -> guards.putIfAbsent(node.node(), node.listen().host() + ":" + at.port()));
       }
     }
     return new Welcome(VERSION, TYPE, records, apis, guards);

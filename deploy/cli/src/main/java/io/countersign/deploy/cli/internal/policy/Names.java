@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Services;
 import java.util.Collection;
 import java.util.List;
 
@@ -39,6 +40,27 @@ public final class Names {
         .filter(
             key -> keys.contains(key) && ring.key(key).orElseThrow().indexOf(device).isPresent())
         .toList();
+  }
+
+  /** Returns the name of a requester or service. */
+  static String requester(Ring ring, String typed) {
+    return one(ring, "requester", typed, ring.submitters().stream().map(Ring.Party::name).toList());
+  }
+
+  /** Returns a domain of the crypto service; the only one if none is named. */
+  public static Services.Domain domain(Ring ring, String typed) {
+    List<String> known = ring.services().domains().stream().map(Services.Domain::name).toList();
+    if (typed.isEmpty() && known.size() != 1) {
+      throw mistake(
+          known.isEmpty()
+              ? "ring "
+                  + ring.name()
+                  + " has no crypto service: add one with 'countersign admin add-node'"
+              : "name one of the domains with --domain: " + listed(known));
+    }
+    return ring.services()
+        .domain(typed.isEmpty() ? known.get(0) : one(ring, "domain", typed, known))
+        .orElseThrow();
   }
 
   static String party(Ring ring, Role role, String typed) {

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.SmallestSets;
 import java.time.Instant;
@@ -24,7 +25,14 @@ record Overview(
     List<AccessPolicy.Requester> requesters,
     List<KeyRow> keys,
     List<AccessPolicy.LocalClass> classes,
-    List<AccessPolicy.Manufacturer> manufacturers) {
+    List<AccessPolicy.Manufacturer> manufacturers,
+    List<ServiceRow> services,
+    List<Services.Domain> domains,
+    List<Services.Engine> engines,
+    List<Services.Export> exports) {
+
+  /** A node of the crypto service, with the ring keys that it may use. */
+  record ServiceRow(String name, String domain, String address, List<String> keys) {}
 
   /**
    * An approver.
@@ -75,7 +83,19 @@ record Overview(
             .toList(),
         ring.keys().stream().filter(key -> !key.deleted()).map(key -> key(ring, key)).toList(),
         ring.policy().classes(),
-        ring.policy().manufacturers());
+        ring.policy().manufacturers(),
+        ring.inForce(Role.SERVICE).stream().map(party -> service(ring, party)).toList(),
+        ring.services().domains(),
+        ring.services().engines().stream().filter(engine -> !engine.removed()).toList(),
+        ring.services().exports());
+  }
+
+  private static ServiceRow service(Ring ring, Ring.Party party) {
+    return new ServiceRow(
+        party.name(),
+        ring.services().domainOf(party.name()).orElseThrow().name(),
+        party.address(),
+        PolicyChanges.rightsOf(ring, party.name()).keys());
   }
 
   private static ApproverRow approver(Ring ring, String name) {
@@ -129,6 +149,10 @@ record Overview(
         requesters.stream().filter(row -> row.name().equals(name)).toList(),
         List.of(),
         List.of(),
+        List.of(),
+        services.stream().filter(row -> row.name().equals(name)).toList(),
+        List.of(),
+        List.of(),
         List.of());
   }
 
@@ -139,6 +163,10 @@ record Overview(
         List.of(),
         List.of(),
         keys.stream().filter(row -> row.name().equals(name)).toList(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
         List.of(),
         List.of());
   }
@@ -170,6 +198,39 @@ record Overview(
       lines.add(
           "manufacturer %s: cards %s; devices %s"
               .formatted(row.name(), models(row.cards()), models(row.devices())));
+    }
+    lines.addAll(serviceLines());
+    return lines;
+  }
+
+  private List<String> serviceLines() {
+    List<String> lines = new ArrayList<>();
+    for (Services.Domain row : domains) {
+      lines.add(
+          "domain %s: %s; unwrap key %s; %s"
+              .formatted(
+                  row.name(),
+                  row.test() ? "test" : "live",
+                  row.unwrapKey(),
+                  row.policyHash().isEmpty()
+                      ? "no policy"
+                      : "policy " + row.policySerial() + ", SHA-256 " + row.policyHash()));
+    }
+    for (ServiceRow row : services) {
+      lines.add(
+          "service %s of domain %s, at %s: keys %s"
+              .formatted(row.name(), row.domain(), row.address(), Names.listed(row.keys())));
+    }
+    for (Services.Engine row : engines) {
+      lines.add(
+          "engine %s of domain %s: %s, fingerprint %s"
+              .formatted(row.name(), row.domain(), row.kind(), row.fingerprint()));
+    }
+    for (Services.Export row : exports) {
+      lines.add(
+          "export of %s, version %d, from domain %s: until %s"
+              .formatted(
+                  row.label(), row.version(), row.domain(), Instant.ofEpochSecond(row.until())));
     }
     return lines;
   }

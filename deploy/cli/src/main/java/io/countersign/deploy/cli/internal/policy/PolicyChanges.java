@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Services;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,11 +44,11 @@ final class PolicyChanges {
   /**
    * Sets a requester's rights.
    *
-   * @param keys empty to keep them
+   * @param keys empty to keep them; a service always keeps its unwrap key
    * @param person the linked person, or the empty string for none; absent to keep the link
    */
   static RingChange requester(Ring ring, String name, List<String> keys, Optional<String> person) {
-    AccessPolicy.Requester old = rightsOf(ring, Names.party(ring, Role.REQUESTER, name));
+    AccessPolicy.Requester old = rightsOf(ring, Names.requester(ring, name));
     List<String> people =
         ring.record().cards().keySet().stream()
             .filter(agent -> ring.policy().person(agent).isPresent())
@@ -56,7 +57,12 @@ final class PolicyChanges {
         person
             .map(typed -> typed.isEmpty() ? typed : Names.one(ring, "person", typed, people))
             .orElse(old.person());
-    List<String> wanted = Names.keys(ring, keys);
+    List<String> wanted = new ArrayList<>(Names.keys(ring, keys));
+    ring.services()
+        .domainOf(name)
+        .map(Services.Domain::unwrapKey)
+        .filter(key -> !wanted.isEmpty() && !wanted.contains(key))
+        .ifPresent(wanted::add);
     boolean same = wanted.isEmpty() || Set.copyOf(wanted).equals(Set.copyOf(old.keys()));
     return RingChange.of(ring)
         .policy(
@@ -139,7 +145,7 @@ final class PolicyChanges {
   /** Returns the rules, if the ring has every requester and key that they name. */
   static List<MachineRule> checked(Ring ring, List<MachineRule> rules) {
     for (MachineRule rule : rules) {
-      rule.requesters().forEach(name -> Names.party(ring, Role.REQUESTER, name));
+      rule.requesters().forEach(name -> Names.requester(ring, name));
       rule.keys().forEach(name -> Names.key(ring, name));
     }
     return rules;

@@ -5,7 +5,6 @@ import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,7 @@ public final class RightsCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ChangeOptions change = new ChangeOptions();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "An approver or requester.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "An approver, requester or service.")
   private String name = "";
 
   @Option(
@@ -92,7 +91,7 @@ public final class RightsCommand implements Callable<Integer> {
 
   private boolean isRequester(Ring ring) {
     List<String> known = new ArrayList<>(ring.record().cards().keySet());
-    ring.inForce(Role.REQUESTER).forEach(party -> known.add(party.name()));
+    ring.submitters().forEach(party -> known.add(party.name()));
     return ring.agent(Names.one(ring, "approver or requester", name, known)).isEmpty();
   }
 }

@@ -4,7 +4,6 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.local.RingPlan;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Threshold;
@@ -118,9 +117,9 @@ public final class NewRingOptions {
     };
   }
 
-  /** Returns a warning if the ring has no access policy, so that its machines have no rules. */
+  /** Returns a warning if the ring has no people, and its machines have no rules. */
   public static Optional<String> unattended(Ring ring) {
-    return ring.policy().equals(AccessPolicy.NONE)
+    return ring.policy().people().isEmpty() && ring.policy().machines().isEmpty()
         ? Optional.of(
             "the cards on the agents' nodes of ring "
                 + ring.name()

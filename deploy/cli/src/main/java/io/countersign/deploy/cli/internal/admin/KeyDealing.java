@@ -1,0 +1,153 @@
+package io.countersign.deploy.cli.internal.admin;
+
+import io.countersign.deploy.ceremony.FurtherKeys;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.ceremony.CeremonyResult;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.protocol.ceremony.Outcome;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.ceremony.internal.PublicDataSize;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.Roster;
+import io.countersign.protocol.wire.Wire;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Deals new keys to the devices on this machine, once: while the record that adds them waits for
+ * approval, a repeated command gets the same keys.
+ */
+public final class KeyDealing {
+  private final RingUpdater updater;
+  private final FurtherKeys further;
+  private final Path file;
+  private final DealtKeys before;
+
+  /**
+   * @param file the description of the keys
+   */
+  KeyDealing(RingUpdater updater, FurtherKeys further, Path file) throws IOException {
+    this.updater = updater;
+    this.further = further;
+    this.file = file;
+    this.before = DealtKeys.of(file, updater.session().keys().records());
+  }
+
+  /** Prepares a key of purpose unwrap with the size, devices and quorums of the admin key. */
+  public static KeyDealing ofUnwrapKey(RingUpdater updater, Path home, String name)
+      throws IOException {
+    Ring ring = updater.ring();
+    Ring.KeySet like = ring.swa();
+    List<String> devices = Roster.of(ring.configuration()).devices(like.record());
+    String text =
+        """
+        version = 2
+        ring = "%s"
+        lead = "%s"
+        keys = [{
+          name = "%s", purpose = unwrap, bits = %d, threshold = %d, quorum = %d
+          devices = ["%s"]
+        }]
+        """
+            .formatted(
+                ring.name(),
+                devices.get(0),
+                Name.require("key", name),
+                like.modulusBits(),
+                like.record().threshold(),
+                devices.stream().mapToInt(device -> ring.quorum(like, device)).min().orElseThrow(),
+                String.join("\", \"", devices));
+    Path file = PrivateFiles.folder(updater.folder().run()).resolve(name + ".conf");
+    PrivateFiles.replace(file, text);
+    Console.say("generating the key " + name + ", which protects the service's root key");
+    return new KeyDealing(
+        updater, new FurtherKeys(home, ring, line -> {}, Clock.systemUTC()), file);
+  }
+
+  /** Returns the names of the keys, if an earlier run has added them all. */
+  Optional<List<String>> added() throws IOException {
+    return before.namesIn(updater.ring());
+  }
+
+  /**
+   * Deals the keys, unless an earlier run did.
+   *
+   * @param dealt receives the transcript of a ceremony that has just ended
+   */
+  public Outcome deal(Consumer<Path> dealt) throws IOException, InterruptedException {
+    Path transcript = before.transcript().read().map(Path::of).filter(Files::exists).orElse(null);
+    if (transcript == null) {
+      Plan plan = checked(further.plan(file), updater);
+      CeremonyResult.require(further.deal(plan));
+      transcript = further.transcript(plan);
+      dealt.accept(transcript);
+    }
+    Outcome made = FurtherKeys.ofTranscript(transcript);
+    before.remember(made.further());
+    before.transcript().write(transcript.toAbsolutePath().toString());
+    return made;
+  }
+
+  /** Forgets the dealt keys unless the command is to be repeated, and returns the exit code. */
+  public int endWith(int exit) throws IOException {
+    return before.transcript().endWith(exit);
+  }
+
+  /** Adds those keys of a ceremony that the ring lacks to a change, and returns their names. */
+  public static List<String> addTo(RingChange change, Outcome made, Session session) {
+    List<String> added = new ArrayList<>();
+    for (Outcome.FurtherKey key : made.further()) {
+      if (!DealtKeys.isIn(session.ring(), key.record())) {
+        change.addKey(
+            key.record(), key.families(), key.holders(), key.agents(), session.keys().identity());
+        added.add(key.record().name());
+      }
+    }
+    return added;
+  }
+
+  /**
+   * Rejects a plan whose keys would not fit in the configuration record, before any share is dealt.
+   */
+  static Plan checked(Plan plan, RingUpdater updater) throws IOException, InterruptedException {
+    Ring ring = updater.ring();
+    List<PlanKey> added =
+        plan.keys().stream().filter(key -> !key.name().equals(RingRecord.SWA)).toList();
+    for (Plan.Seat device : plan.seats()) {
+      long held =
+          ring.keysOf(device.name()).size()
+              + added.stream().filter(key -> key.devices().contains(device.name())).count();
+      if (held > Ring.MAX_KEYS_PER_DEVICE) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            "%s would hold shares of %s keys, at most %s: delete keys first, or use other devices"
+                .formatted(device.name(), held, Ring.MAX_KEYS_PER_DEVICE));
+      }
+    }
+    for (PlanKey key : plan.keys()) {
+      updater.requireVersion(
+          key.purposes().recordVersion(), "of the purposes of key " + key.name());
+    }
+    long json =
+        Json.write(ring.record()).length + added.stream().mapToLong(PublicDataSize::of).sum();
+    if (json / 3 * 4 > Wire.MAX_CONTENT) { // A record is signed in base64.
+      updater.requireVersion(2, RingUpdater.TOO_LARGE);
+    }
+    return plan;
+  }
+}

@@ -1,0 +1,96 @@
+package io.countersign.deploy.cli.internal.member;
+
+import io.countersign.deploy.cli.internal.admin.KeyDealing;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.protocol.ceremony.Outcome;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Services;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Adds services to a ring in one record, with their domain and, on a local ring, its unwrap key.
+ */
+final class ServiceJoin {
+  private final RingUpdater updater;
+  private final ServiceOptions options;
+  private final List<JoinRequest> services;
+  private final boolean guards;
+  private Optional<KeyDealing> dealing = Optional.empty();
+  private Optional<Outcome> dealt = Optional.empty();
+
+  /**
+   * @param requests those of other roles are ignored
+   * @param guards false if no service is to get a guard
+   */
+  ServiceJoin(
+      RingUpdater updater, ServiceOptions options, List<JoinRequest> requests, boolean guards) {
+    this.updater = updater;
+    this.options = options;
+    this.services = requests.stream().filter(one -> one.role() == Role.SERVICE).toList();
+    this.guards = guards;
+  }
+
+  private List<JoinRequest> newcomers() {
+    return services.stream().filter(one -> updater.ring().party(one.name()).isEmpty()).toList();
+  }
+
+  /**
+   * Makes sure that the domain will have its unwrap key.
+   *
+   * @param home the home directory of a local ring, whose devices can be given a missing key
+   */
+  void provideUnwrapKey(Optional<Path> home) throws IOException, InterruptedException {
+    if (newcomers().isEmpty()) {
+      return;
+    }
+    Ring ring = updater.ring();
+    String key = options.domain(ring).unwrapKey();
+    List<String> unused = options.keys(ring); // A wrong --key is refused before any dealing.
+    if (home.isPresent() && ring.key(key).isEmpty()) {
+      dealing = Optional.of(KeyDealing.ofUnwrapKey(updater, home.get(), key));
+      dealt = Optional.of(dealing.get().deal(transcript -> {}));
+    } else {
+      options.requireUnwrapKey(ring);
+    }
+  }
+
+  /** Returns what an administrator should know before the change. */
+  List<String> warnings() {
+    Ring ring = updater.ring();
+    List<String> lines = new ArrayList<>();
+    for (JoinRequest request : newcomers()) {
+      Services.Domain domain = options.domain(ring);
+      if (ring.servicesOf(domain.name()).size() + newcomers().size() > 1) {
+        lines.add(
+            "%s shares the keys of the domain %s only if all its services use one PostgreSQL database (--database-url)."
+                .formatted(request.name(), domain.name()));
+      }
+      if (ServiceOptions.model(ring).isPresent() && !isGuarded(request)) {
+        lines.add(request.name() + " gets no guard, so it stays unsealed when heartbeats stop.");
+      }
+    }
+    return lines;
+  }
+
+  private boolean isGuarded(JoinRequest request) {
+    return guards && !request.api().isEmpty();
+  }
+
+  /** Completes a change that adds the services' party entries. */
+  RingChange addTo(RingChange change, Ring ring) {
+    dealt.ifPresent(made -> KeyDealing.addTo(change, made, updater.session()));
+    services.forEach(one -> options.addTo(change, ring, one.name(), isGuarded(one)));
+    return change;
+  }
+
+  /** Returns the command's exit code, after removing what a repeated command would not need. */
+  int endWith(int exit) throws IOException {
+    return dealing.isPresent() ? dealing.get().endWith(exit) : exit;
+  }
+}

@@ -1,0 +1,105 @@
+package io.countersign.deploy.cli.internal.policy;
+
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Services;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign admin engine}: the engines that the crypto service may use. */
+@Command(
+    name = "engine",
+    description = {
+      "Enrol and remove engines of the crypto service.",
+      "A service gives keys only to its built-in engine and to those that the record lists for its"
+          + " domain. 'admin members' shows the list."
+    },
+    mixinStandardHelpOptions = true)
+public final class EngineCommands {
+
+  @Command(
+      name = "add",
+      description = {
+        "Enrol an engine for one domain.",
+        "Example: countersign admin engine add hsm-1 --kind pkcs11 --fingerprint HEX",
+        ChangeOptions.EXITS
+      },
+      mixinStandardHelpOptions = true)
+  int add(
+      @Mixin RingOptions options,
+      @Mixin ChangeOptions change,
+      @Parameters(
+              paramLabel = "NAME",
+              description = "The engine's name in the service's node.conf.")
+          String name,
+      @Option(
+              names = "--kind",
+              required = true,
+              paramLabel = "software|pkcs11",
+              description = "The kind of engine.")
+          String kind,
+      @Option(
+              names = "--fingerprint",
+              required = true,
+              paramLabel = "HEX",
+              description = "The 64 hex digits that the service shows for the engine.")
+          String fingerprint,
+      @Option(
+              names = "--domain",
+              defaultValue = "",
+              paramLabel = "NAME",
+              description = "The domain, if the ring has several.")
+          String domain)
+      throws IOException, InterruptedException {
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      Services.Engine engine =
+          new Services.Engine(
+              name,
+              Names.domain(updater.ring(), domain).name(),
+              kind,
+              fingerprint.strip().toLowerCase(Locale.ROOT),
+              false);
+      if (updater.ring().services().engine(name).filter(old -> !old.equals(engine)).isPresent()) {
+        throw Names.refused("the ring has or had another engine " + name + ": choose another name");
+      }
+      return updater.apply(
+          ring -> put(ring, engine), "the domain " + engine.domain() + " has the engine " + name);
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = {
+        "Remove an engine permanently.",
+        "Neither its name nor its fingerprint can be enrolled again.",
+        "Example: countersign admin engine remove hsm-1",
+        ChangeOptions.EXITS
+      },
+      mixinStandardHelpOptions = true)
+  int remove(
+      @Mixin RingOptions options,
+      @Mixin ChangeOptions change,
+      @Parameters(paramLabel = "NAME", description = "The engine.") String name)
+      throws IOException, InterruptedException {
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      Services all = updater.ring().services();
+      List<String> known = all.engines().stream().map(Services.Engine::name).toList();
+      Services.Engine engine =
+          all.engine(Names.one(updater.ring(), "engine", name, known)).orElseThrow();
+      return updater.apply(
+          ring -> put(ring, engine.removedNow()), "the engine " + name + " is removed");
+    }
+  }
+
+  private static RingChange put(Ring ring, Services.Engine engine) {
+    return RingChange.of(ring).policy(policy -> policy.services(all -> all.with(engine)));
+  }
+}
