@@ -16,6 +16,9 @@ final class Definitions {
   private static final String GROUP = "group:";
   private static final List<String> MODULES = List.of("local", "ldap", "radius", "cert", "ring");
 
+  /** The form to which logon folds the names of users and groups. */
+  private static final Pattern USER = Pattern.compile("[a-z0-9][a-z0-9._@-]{0,63}");
+
   /** Bounds the memory that groups take once they are expanded in rules. */
   private static final int MOST_MEMBERSHIPS = 1_000_000;
 
@@ -101,9 +104,11 @@ final class Definitions {
           key, Words.quoted(member) + " needs the prefix of a logon module, as in \"local:NAME\"");
     } else if (!MODULES.contains(member.substring(0, colon))) {
       block.unknown(key, "prefix", member.substring(0, colon), MODULES);
-    } else if (name.isEmpty() || !name.equals(name.strip()) || name.contains("*")) {
+    } else if (!USER.matcher(name).matches()) {
       block.problem(
-          key, Words.quoted(member) + " must be one exact name, without wildcards or outer spaces");
+          key,
+          Words.quoted(member)
+              + " must be one exact name, in lower case: 1 to 64 of a-z, 0-9 and . _ @ -");
     }
     return member;
   }

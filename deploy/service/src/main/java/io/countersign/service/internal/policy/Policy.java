@@ -19,19 +19,22 @@ public final class Policy {
   private final List<Rule> rules;
   private final Map<Sentence, List<Rule>> bySentence;
   private final Map<Role, Callers> roles;
+  private final LogonRules logon;
 
   Policy(
       String domain,
       long serial,
       Map<String, Label> labels,
       List<Rule> rules,
-      Map<Role, Callers> roles) {
+      Map<Role, Callers> roles,
+      LogonRules logon) {
     this.domain = domain;
     this.serial = serial;
     this.labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     this.rules = List.copyOf(rules);
     this.bySentence = rules.stream().collect(Collectors.groupingBy(Rule::sentence));
     this.roles = Map.copyOf(roles);
+    this.logon = logon;
   }
 
   public String domain() {
@@ -50,6 +53,10 @@ public final class Policy {
   /** Returns all rules in the order of the file. */
   public List<Rule> rules() {
     return rules;
+  }
+
+  public LogonRules logon() {
+    return logon;
   }
 
   /**

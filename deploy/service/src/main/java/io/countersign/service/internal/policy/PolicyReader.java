@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.internal.Hocon;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -13,6 +14,10 @@ import java.util.Map;
 public final class PolicyReader {
   /** The most sentences that the rules may spell out. */
   private static final int MOST_RULES = 20_000;
+
+  private static final Duration SHORTEST_TOKEN = Duration.ofSeconds(1);
+  private static final Duration LONGEST_TOKEN = Duration.ofHours(24);
+  private static final Duration LONGEST_SESSION = Duration.ofDays(30);
 
   private PolicyReader() {}
 
@@ -54,11 +59,12 @@ public final class PolicyReader {
     Definitions defined = new Definitions(file);
     List<Rule> rules = rules(file, defined);
     Map<Role, Callers> roles = roles(file.block("roles"), defined);
+    LogonRules logon = logon(file.block("logon"), defined);
     file.close();
     findings.throwIfAny(origin);
     Consistency.check(rules, findings);
     findings.throwIfAny(origin);
-    return new Policy(domain, Long.parseLong(serial), defined.labels(), rules, roles);
+    return new Policy(domain, Long.parseLong(serial), defined.labels(), rules, roles, logon);
   }
 
   private static List<Rule> rules(Block file, Definitions defined) {
@@ -71,6 +77,18 @@ public final class PolicyReader {
       }
     }
     return rules;
+  }
+
+  private static LogonRules logon(Block block, Definitions defined) {
+    Duration token = block.duration("token-lifetime", Duration.ofHours(1), LONGEST_TOKEN);
+    Duration session = block.duration("session-lifetime", LONGEST_TOKEN, LONGEST_SESSION);
+    if (token.compareTo(SHORTEST_TOKEN) < 0 || token.compareTo(session) > 0) {
+      block.problem("token-lifetime", "token-lifetime must be from 1 second to session-lifetime");
+    }
+    String key = "replay-protection";
+    Callers proving = defined.callers(block, key, block.texts(key));
+    block.close();
+    return new LogonRules(token, session, proving);
   }
 
   private static Map<Role, Callers> roles(Block block, Definitions defined) {

@@ -1,0 +1,12 @@
+package io.countersign.service.internal.policy;
+
+import java.time.Duration;
+
+/**
+ * The policy's terms for tokens.
+ *
+ * @param tokenLifetime the time from a logon or renewal to the token's expiry
+ * @param sessionLifetime the time after a logon at which renewals end
+ * @param nonceRequired the callers who must add a one-time proof to every call
+ */
+public record LogonRules(Duration tokenLifetime, Duration sessionLifetime, Callers nonceRequired) {}
