@@ -1,0 +1,333 @@
+package io.countersign.service.internal.keys;
+
+import io.countersign.service.internal.storage.Storage;
+import java.security.interfaces.ECPublicKey;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The keys of one domain, from unsealing to sealing. Thread-safe. It makes no policy decision: the
+ * caller passes only labels that the policy in force allows for the call. Methods may read the
+ * store, and throw {@link KeyException} or {@link StorageException}.
+ */
+public final class KeyServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyServer.class);
+
+  private final MasterKey root;
+  private final Domain domain;
+  private final Storage storage;
+  private final Duration interval;
+  private final Clock clock;
+  private final Histories histories;
+  private final Rollover rollover;
+  private final KeyCache cache;
+  private final Engines engines;
+  private final Map<String, Label> prefetched = new ConcurrentHashMap<>();
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread thread = new Thread(task, "service-keys");
+            thread.setDaemon(true);
+            return thread;
+          });
+  private String lastProblem = "";
+
+  private KeyServer(
+      MasterKey root,
+      Domain domain,
+      Storage storage,
+      KeySettings settings,
+      List<Engine> engines,
+      Predicate<Engine> enrolled,
+      Consumer<KeyEvent> audit,
+      Clock clock) {
+    this.root = root;
+    this.domain = domain;
+    this.storage = storage;
+    this.interval = settings.refresh();
+    this.clock = clock;
+    histories = new Histories(new SealedRows(storage, root, domain, "key/"), clock);
+    rollover = new Rollover(histories, root, domain, audit, clock);
+    cache = new KeyCache(settings.cacheSize(), clock);
+    this.engines = new Engines(engines, enrolled, cache, rollover::unwrap, clock);
+  }
+
+  /**
+   * Opens a domain's keys, and creates the token key in an empty store.
+   *
+   * @param root 32 bytes, which are copied; the caller wipes its array
+   * @param enrolled tells if the ring's record enrols an engine, with its kind and fingerprint, in
+   *     this domain; asked before each use of an engine that is not built in
+   * @param audit called before each act; it returns once the entry is synced, or throws
+   * @throws KeyException if the store belongs to another root key or domain
+   */
+  public static KeyServer open(
+      byte[] root,
+      Domain domain,
+      Storage storage,
+      KeySettings settings,
+      List<Engine> engines,
+      Predicate<Engine> enrolled,
+      Consumer<KeyEvent> audit,
+      Clock clock) {
+    KeyServer server =
+        new KeyServer(
+            new MasterKey(root.clone()),
+            domain,
+            storage,
+            settings,
+            engines,
+            enrolled,
+            audit,
+            clock);
+    try {
+      server.start();
+      return server;
+    } catch (RuntimeException e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  private void start() {
+    current(BaseKey.TOKEN.label(), "");
+    if (!interval.isZero()) {
+      long millis = interval.toMillis();
+      var unused =
+          timer.scheduleWithFixedDelay(this::refreshOrLog, millis, millis, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Returns the key for new data. It is created at the first use of a label or a mechanism. */
+  public KeyHandle current(Label label, String caller) {
+    requireOpen();
+    History history = rollover.serving(label, caller);
+    return handle(label, history, history.serving(label).orElseThrow(), caller);
+  }
+
+  /** Returns the version with a UID, in any state. A UID of another label reads nothing. */
+  public Optional<KeyHandle> find(Label label, String uid, String caller) {
+    requireOpen();
+    if (!KeyInfo.labelOf(uid).equals(Optional.of(label.name()))) {
+      return Optional.empty();
+    }
+    History recent = histories.recent(label);
+    History history = recent.withUid(uid).isPresent() ? recent : histories.read(label.name());
+    return history.withUid(uid).map(version -> handle(label, history, version, caller));
+  }
+
+  /** Returns every version, newest first, and creates none. */
+  public List<KeyHandle> all(Label label, String caller) {
+    requireOpen();
+    History recent = histories.recent(label);
+    History history = recent.serving(label).isPresent() ? recent : histories.read(label.name());
+    return history.newestFirst().map(version -> handle(label, history, version, caller)).toList();
+  }
+
+  private KeyHandle handle(Label label, History history, History.Version version, String caller) {
+    return new KeyHandle(
+        engines, new Engines.Demand(label, version, caller), history.info(label.name(), version));
+  }
+
+  /** Returns the stored versions with the wanted attributes, by label and then by version. */
+  public List<KeyInfo> search(Predicate<KeyInfo> wanted) {
+    requireOpen();
+    List<KeyInfo> found = new ArrayList<>();
+    for (String label : histories.labels()) {
+      History history = histories.read(label);
+      history.versions().forEach(version -> found.add(history.info(label, version)));
+    }
+    return found.stream().filter(wanted).toList();
+  }
+
+  /**
+   * Stores a new version, waits two refresh intervals for the other servers to load it, and makes
+   * it current. Rotations that overlap, on any servers, yield one version. The rotation of a
+   * wrapping key also wraps its keys again.
+   */
+  public KeyInfo rotate(Label label, String by) {
+    requireOpen();
+    KeyInfo info = activate(label, rollover.stage(label, by), by);
+    BaseKey.named(label.name()).ifPresent(base -> rollover.rewrap(base, by));
+    return info;
+  }
+
+  private KeyInfo activate(Label label, History.Version version, String by) {
+    if (storage.shared()) {
+      try {
+        Thread.sleep(interval.multipliedBy(2).toMillis());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw KeyException.unavailable(
+            "the rollover of " + label.name() + " was interrupted: repeat it");
+      }
+    }
+    return rollover.activate(label, version, by).info(label.name(), version);
+  }
+
+  /** Returns the public JWK for which keys are wrapped to import them. */
+  public String importKey() {
+    KeyHandle key = current(BaseKey.IMPORT.label(), "");
+    return Transfer.ecKey((ECPublicKey) key.publicKey().orElseThrow(), key.uid())
+        .build()
+        .toJSONString();
+  }
+
+  /**
+   * Imports a key as the next version of an importable label, which then rolls over to it.
+   *
+   * @param jwe the key's JWK in a compact JWE for {@link #importKey}
+   */
+  public KeyInfo put(Label label, String jwe, String by) {
+    if (!label.importable()) {
+      throw KeyException.refused(
+          "label " + label.name() + " is not importable: change the policy, or rotate it instead");
+    }
+    History.Version version;
+    try (Material key = Transfer.open(jwe, all(BaseKey.IMPORT.label(), ""), label.type())) {
+      version = rollover.stage(label, key, by);
+    }
+    return activate(label, version, by);
+  }
+
+  /**
+   * Returns one version of an exportable label as a JWK in a compact JWE for the recipient.
+   *
+   * @param grant an entry of the ring's record in force
+   */
+  public String export(Label label, ExportGrant grant, String by) {
+    requireOpen();
+    if (!label.exportable()) {
+      throw KeyException.refused(
+          "label " + label.name() + " is not exportable: change the policy to export it");
+    }
+    if (!grant.domain().equals(domain.name()) || !grant.label().equals(label.name())) {
+      throw KeyException.refused(
+          "the approved export is for another domain or label: use 'admin export-key'");
+    }
+    if (!clock.instant().isBefore(grant.until())) {
+      throw KeyException.refused(
+          "the approved export ended at " + grant.until() + ": use 'admin export-key' again");
+    }
+    History.Version version =
+        histories
+            .read(label.name())
+            .numbered(grant.version())
+            .orElseThrow(
+                () ->
+                    KeyException.refused(
+                        "label %s has no version %d: see 'service keys'"
+                            .formatted(label.name(), grant.version())));
+    try (Material key = rollover.unwrap(version)) {
+      String jwe = Transfer.export(version, key, grant.recipient());
+      rollover.report("export", label.name(), version, by);
+      return jwe;
+    }
+  }
+
+  /**
+   * Loads the current and new versions of the cacheable labels that have keys, now and whenever
+   * another server changes them. Replaces the labels of an earlier call. A label that cannot be
+   * read is logged, so that it does not stop the others.
+   */
+  public void prefetch(Collection<Label> labels) {
+    requireOpen();
+    prefetched.clear();
+    for (Label label : labels) {
+      if (!label.cache().isZero()) {
+        prefetched.put(label.name(), label);
+        fetch(label.name());
+      }
+    }
+  }
+
+  private void fetch(String name) {
+    try {
+      History history = histories.read(name);
+      Label label = prefetched.get(name);
+      if (label != null) {
+        Stream.concat(history.serving(label).stream(), history.pending().stream())
+            .forEach(version -> engines.preload(new Engines.Demand(label, version, "")));
+      }
+    } catch (KeyException e) {
+      warn(e);
+    }
+  }
+
+  /** Drops expired keys, and reads the labels that other servers have changed. */
+  public void refresh() {
+    cache.expire();
+    if (storage.shared()) {
+      histories.changed().forEach(this::fetch);
+    }
+  }
+
+  private void refreshOrLog() {
+    try {
+      refresh();
+    } catch (RuntimeException e) {
+      warn(e);
+    }
+  }
+
+  /** Logs a problem, unless it is the same as the last one. */
+  private synchronized void warn(RuntimeException problem) {
+    String text = String.valueOf(problem.getMessage());
+    if (!text.equals(lastProblem) && !timer.isShutdown()) {
+      LOG.warn("cannot fetch keys: {}", text);
+    }
+    lastProblem = text;
+  }
+
+  /** Drops every cached key that a caller has used. Call it at logoff. */
+  public void flush(String caller) {
+    cache.flush(caller);
+  }
+
+  /** Returns the number of keys that the engines keep loaded. */
+  public int cached() {
+    return cache.size();
+  }
+
+  public List<EngineStatus> engines() {
+    requireOpen();
+    return engines.status();
+  }
+
+  /**
+   * Returns rows for another part of the service, encrypted and authenticated under the root key.
+   * Reading a row that was changed, renamed or moved throws {@link KeyException}. The deletion or
+   * rollback of a row goes unnoticed.
+   */
+  public Storage rows(String owner) {
+    return new SealedRows(storage, root, domain, "state/" + owner + "/");
+  }
+
+  private void requireOpen() {
+    if (timer.isShutdown()) {
+      throw KeyException.sealed();
+    }
+  }
+
+  /** Wipes the root key and resets the engines. The store stays open. */
+  @Override
+  public void close() {
+    timer.shutdown();
+    root.close();
+    engines.close();
+  }
+}

@@ -1,0 +1,213 @@
+package io.countersign.service.internal.keys;
+
+import com.nimbusds.jose.EncryptionMethod;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWEAlgorithm;
+import com.nimbusds.jose.JWEEncrypter;
+import com.nimbusds.jose.JWEHeader;
+import com.nimbusds.jose.JWEObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDHDecrypter;
+import com.nimbusds.jose.crypto.ECDHEncrypter;
+import com.nimbusds.jose.crypto.RSAEncrypter;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.OctetKeyPair;
+import com.nimbusds.jose.jwk.OctetSequenceKey;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.util.Base64URL;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.text.ParseException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** Keys as encrypted JWKs (RFC 7517, section 7). */
+final class Transfer {
+  /** The longest import, in characters. */
+  static final int MAX_IMPORT = 16 * 1024;
+
+  private static final int ED25519_LENGTH = 32;
+  private static final String ED25519_PRIVATE = "302e020100300506032b657004220420";
+  private static final String ED25519_PUBLIC = "302a300506032b6570032100";
+
+  private Transfer() {}
+
+  /** Returns a compact JWE of the key's JWK. */
+  static String export(History.Version version, Material key, PublicKey recipient) {
+    try {
+      JWEAlgorithm algorithm;
+      JWEEncrypter encrypter;
+      if (recipient instanceof ECPublicKey ec) {
+        algorithm = JWEAlgorithm.ECDH_ES_A256KW;
+        encrypter = new ECDHEncrypter(ec);
+      } else if (recipient instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() >= 2048) {
+        algorithm = JWEAlgorithm.RSA_OAEP_256;
+        encrypter = new RSAEncrypter(rsa);
+      } else {
+        throw unfitRecipient();
+      }
+      JWEObject jwe =
+          new JWEObject(
+              new JWEHeader.Builder(algorithm, EncryptionMethod.A256GCM)
+                  .contentType("jwk+json")
+                  .build(),
+              new Payload(jwk(version, key).toJSONString()));
+      jwe.encrypt(encrypter);
+      return jwe.serialize();
+    } catch (JOSEException e) {
+      throw unfitRecipient();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java runtime cannot read " + version.type(), e);
+    }
+  }
+
+  private static KeyException unfitRecipient() {
+    return KeyException.refused(
+        "the recipient's key must be EC on P-256, P-384 or P-521, or RSA of at least 2048 bits");
+  }
+
+  private static JWK jwk(History.Version version, Material key) throws GeneralSecurityException {
+    KeyType type = version.type();
+    if (type.isSecret()) {
+      return new OctetSequenceKey.Builder(key.secret()).keyID(version.uid()).build();
+    }
+    PublicKey publicKey = type.decodePublic(key.publicKey());
+    PrivateKey privateKey = (PrivateKey) type.decode(key.secret());
+    if (publicKey instanceof ECPublicKey ec) {
+      return ecKey(ec, version.uid()).privateKey(privateKey).build();
+    }
+    if (publicKey instanceof RSAPublicKey rsa) {
+      return new RSAKey.Builder(rsa).privateKey(privateKey).keyID(version.uid()).build();
+    }
+    return new OctetKeyPair.Builder(Curve.Ed25519, tail(publicKey.getEncoded()))
+        .d(tail(key.secret()))
+        .keyID(version.uid())
+        .build();
+  }
+
+  static ECKey.Builder ecKey(ECPublicKey key, String uid) {
+    return new ECKey.Builder(Curve.forECParameterSpec(key.getParams()), key).keyID(uid);
+  }
+
+  private static Base64URL tail(byte[] der) {
+    return Base64URL.encode(Arrays.copyOfRange(der, der.length - ED25519_LENGTH, der.length));
+  }
+
+  /**
+   * Opens a compact JWE with one of the import keys, and checks that it holds a key of the type.
+   */
+  static Material open(String text, List<KeyHandle> importKeys, KeyType type) {
+    if (text.length() > MAX_IMPORT) {
+      throw KeyException.refused("a wrapped key has at most " + MAX_IMPORT + " characters");
+    }
+    JWEObject jwe;
+    try {
+      jwe = JWEObject.parse(text.replace("\uFEFF", "").strip());
+    } catch (ParseException | RuntimeException e) {
+      throw KeyException.refused("the wrapped key is not a JWE in compact serialization");
+    }
+    if (!JWEAlgorithm.Family.ECDH_ES.contains(jwe.getHeader().getAlgorithm())
+        || jwe.getHeader().getCompressionAlgorithm() != null) {
+      throw KeyException.refused("wrap the key with ECDH-ES+A256KW, without compression");
+    }
+    for (KeyHandle importKey : importKeys) {
+      try {
+        return material(importKey.use((key, provider) -> decrypt(jwe, key)), type);
+      } catch (GeneralSecurityException e) {
+        // It may be for an older version.
+      }
+    }
+    throw KeyException.refused(
+        "the wrapped key is damaged or for another recipient: wrap it for this domain's import key");
+  }
+
+  private static String decrypt(JWEObject jwe, Key key) throws GeneralSecurityException {
+    try {
+      jwe.decrypt(new ECDHDecrypter((ECPrivateKey) key));
+      return jwe.getPayload().toString();
+    } catch (JOSEException e) {
+      throw new GeneralSecurityException(e);
+    }
+  }
+
+  private static Material material(String json, KeyType type) {
+    try {
+      JWK jwk = JWK.parse(json.replace("\uFEFF", ""));
+      if (type.isSecret()) {
+        if (jwk instanceof OctetSequenceKey secret && fits(secret.size(), type)) {
+          return new Material(secret.toByteArray(), Octets.EMPTY);
+        }
+      } else if (jwk.isPrivate()) {
+        Optional<KeyPair> pair = pair(jwk, type);
+        if (pair.isPresent() && belongTogether(pair.get(), type)) {
+          return Material.of(pair.get());
+        }
+      }
+    } catch (ParseException | JOSEException | GeneralSecurityException | RuntimeException e) {
+      // The parser's message could quote the key.
+    }
+    throw KeyException.refused("the wrapped key must be the complete JWK of a key of type " + type);
+  }
+
+  /** An HMAC key may be longer than its hash, up to the largest block size. */
+  private static boolean fits(int bits, KeyType type) {
+    return type.algorithm().equals("AES")
+        ? bits == type.bits()
+        : bits >= type.bits() && bits <= 1024;
+  }
+
+  private static Optional<KeyPair> pair(JWK jwk, KeyType type)
+      throws JOSEException, GeneralSecurityException {
+    if (jwk instanceof ECKey ec
+        && type.name().equals("EC_" + ec.getCurve().getName().replace("-", ""))) {
+      return Optional.of(ec.toKeyPair());
+    }
+    if (jwk instanceof RSAKey rsa && type.algorithm().equals("RSA")) {
+      return Optional.of(rsa.toKeyPair())
+          .filter(
+              pair -> ((RSAPublicKey) pair.getPublic()).getModulus().bitLength() == type.bits());
+    }
+    if (jwk instanceof OctetKeyPair ed && type == KeyType.ED25519) {
+      return Optional.of(
+          new KeyPair(
+              type.decodePublic(Octets.of(prefixed(ED25519_PUBLIC, ed.getDecodedX()))),
+              (PrivateKey) type.decode(prefixed(ED25519_PRIVATE, ed.getDecodedD()))));
+    }
+    return Optional.empty();
+  }
+
+  private static byte[] prefixed(String hex, byte[] key) {
+    byte[] prefix = HexFormat.of().parseHex(hex);
+    return ByteBuffer.allocate(prefix.length + ED25519_LENGTH).put(prefix).put(key).array();
+  }
+
+  private static boolean belongTogether(KeyPair pair, KeyType type)
+      throws GeneralSecurityException {
+    Signature signature =
+        Signature.getInstance(
+            switch (type.algorithm()) {
+              case "EC" -> "SHA256withECDSA";
+              case "RSA" -> "SHA256withRSA";
+              default -> type.algorithm();
+            });
+    signature.initSign(pair.getPrivate());
+    signature.update((byte) 0);
+    byte[] signed = signature.sign();
+    signature.initVerify(pair.getPublic());
+    signature.update((byte) 0);
+    return signature.verify(signed);
+  }
+}

@@ -1,0 +1,171 @@
+package io.countersign.service.internal.storage;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** One file for each row, replaced atomically. All rows are also kept in memory. */
+final class FileStorage implements Storage {
+  private static final int FORMAT = 1;
+  private static final String SUFFIX = ".row";
+
+  record RowFile(int v, String name, long version, Octets value) {}
+
+  private final Path folder;
+  private final FileChannel lock;
+  private final NavigableMap<String, Row> rows = new ConcurrentSkipListMap<>();
+
+  FileStorage(Path folder) {
+    this.folder = folder;
+    try {
+      Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
+      DurableFiles.syncParent(folder);
+      lock =
+          FileChannel.open(
+              folder.resolve("lock"),
+              Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+              DurableFiles.PRIVATE_FILE);
+    } catch (IOException e) {
+      throw failure(e);
+    }
+    try {
+      load();
+    } catch (StorageException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private void load() {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
+      if (lock.tryLock() == null) {
+        throw inUse();
+      }
+      for (Path file : files) {
+        Row row = read(file);
+        rows.put(row.name(), row);
+      }
+    } catch (OverlappingFileLockException e) {
+      throw inUse();
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private Row read(Path file) throws IOException {
+    String reason;
+    try {
+      if (Files.size(file) > 2L * MAX_VALUE) {
+        reason = "it is too large";
+      } else {
+        byte[] bytes = Files.readAllBytes(file);
+        Json.version("store", bytes, FORMAT);
+        RowFile stored = Json.read("store", bytes, RowFile.class);
+        if (file.equals(fileOf(stored.name())) && stored.version() > 0) {
+          return new Row(stored.name(), stored.version(), stored.value());
+        }
+        reason = "it holds another row";
+      }
+    } catch (EvidenceException e) {
+      reason = String.valueOf(e.getMessage());
+    }
+    throw new StorageException(
+        "cannot read %s (%s): restore the file from a backup".formatted(file, reason), null);
+  }
+
+  @Override
+  public Optional<Row> get(String name) {
+    return Optional.ofNullable(rows.get(name));
+  }
+
+  @Override
+  public List<Row> list(String prefix) {
+    return rows.tailMap(prefix).values().stream()
+        .takeWhile(row -> row.name().startsWith(prefix))
+        .toList();
+  }
+
+  @Override
+  public synchronized boolean put(String name, long expected, byte[] value) {
+    StorageException.requireFits(name, value);
+    if (versionOf(name) != expected) {
+      return false;
+    }
+    Row row = new Row(name, expected + 1, Octets.of(value));
+    try {
+      DurableFiles.replace(
+          fileOf(name), Json.write(new RowFile(FORMAT, name, row.version(), row.value())));
+    } catch (IOException e) {
+      throw failure(e);
+    }
+    rows.put(name, row);
+    return true;
+  }
+
+  @Override
+  public synchronized boolean delete(String name, long expected) {
+    if (expected == 0 || versionOf(name) != expected) {
+      return false;
+    }
+    try {
+      Files.deleteIfExists(fileOf(name));
+      DurableFiles.syncDirectory(folder);
+    } catch (IOException e) {
+      throw failure(e);
+    }
+    rows.remove(name);
+    return true;
+  }
+
+  private long versionOf(String name) {
+    if (!lock.isOpen()) {
+      throw new StorageException("the store in " + folder + " is closed", null);
+    }
+    return get(name).map(Row::version).orElse(0L);
+  }
+
+  private Path fileOf(String name) {
+    return folder.resolve(Octets.of(name.getBytes(StandardCharsets.UTF_8)).sha256().hex() + SUFFIX);
+  }
+
+  @Override
+  public boolean shared() {
+    return false;
+  }
+
+  @Override
+  public synchronized void close() {
+    try {
+      lock.close();
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private StorageException inUse() {
+    return new StorageException(
+        "another service uses " + folder + ": stop it, or let both use a PostgreSQL database",
+        null);
+  }
+
+  private StorageException failure(IOException cause) {
+    return new StorageException(
+        "cannot use the store in %s (%s): check its permissions and the free space"
+            .formatted(folder, cause),
+        cause);
+  }
+}
