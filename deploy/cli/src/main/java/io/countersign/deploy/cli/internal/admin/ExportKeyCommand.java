@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Clock;
 import java.time.Duration;
@@ -51,7 +52,7 @@ final class ExportKeyCommand implements Callable<Integer> {
       names = "--to",
       required = true,
       paramLabel = "FILE",
-      description = "The recipient's RSA public key: PEM, a certificate or a JWK.")
+      description = "The recipient's EC or RSA public key: PEM, a certificate or a JWK.")
   private Path to = Path.of("");
 
   @Option(
@@ -73,8 +74,8 @@ final class ExportKeyCommand implements Callable<Integer> {
     if (term.toSeconds() < 1 || term.compareTo(LONGEST) > 0) {
       throw Names.mistake("--for must be from 1s to 30d");
     }
-    RSAPublicKey recipient = PublicKeyFile.read(to);
-    if (recipient.getModulus().bitLength() < LEAST_BITS) {
+    PublicKey recipient = PublicKeyFile.readRecipient(to);
+    if (recipient instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < LEAST_BITS) {
       throw Names.mistake(to + " holds a key of fewer than 2048 bits: ask for a longer one");
     }
     try (RingUpdater updater = RingUpdater.open(options, change)) {

@@ -1,6 +1,8 @@
 package io.countersign.deploy.cli.internal.file;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.jwk.ECKey;
 import io.countersign.client.internal.openpgp.OpenPgpKey;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -14,8 +16,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.RSAPublicKeySpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.text.ParseException;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,6 +76,33 @@ public final class PublicKeyFile {
           "%s %s: give the public key or a certificate, such as 'countersign key public' prints"
               .formatted(file, cause));
     }
+  }
+
+  /**
+   * Reads a key to encrypt to: an EC key as PEM or JWK, or whatever {@link #read} reads.
+   *
+   * @throws CommandFailure if the file holds neither
+   */
+  public static PublicKey readRecipient(Path file) throws IOException {
+    String text = new String(TextFile.bytes(file, MAX_BYTES), StandardCharsets.ISO_8859_1);
+    try {
+      Matcher pem = PEM.matcher(text);
+      if (text.stripLeading().startsWith("{")) {
+        return ECKey.parse(text).toECPublicKey();
+      } else if (!BINARY.matcher(text).find() && pem.find()) {
+        SubjectPublicKeyInfo info =
+            keyInfo(ASN1Sequence.getInstance(Base64.getMimeDecoder().decode(pem.group(1))));
+        return KeyFactory.getInstance("EC")
+            .generatePublic(new X509EncodedKeySpec(info.getEncoded()));
+      }
+    } catch (ParseException
+        | JOSEException
+        | GeneralSecurityException
+        | IOException
+        | RuntimeException notEc) {
+      return read(file);
+    }
+    return read(file);
   }
 
   private static RSAPublicKeySpec numbers(String text, byte[] bytes)

@@ -4,6 +4,7 @@ import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
+import io.countersign.deploy.cli.internal.member.LocalService;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Option;
           + " Retry it with 'countersign node start NAME', or with down and up.",
       "Example: countersign up && countersign sign FILE",
       "Exit codes: 0 all nodes are up; 1 local error; 2 a node failed or was not up in"
-          + " time (the others keep starting)."
+          + " time (the others keep starting); 4 the service waits for approval."
     },
     mixinStandardHelpOptions = true)
 public final class UpCommand implements Callable<Integer> {
@@ -77,16 +78,21 @@ public final class UpCommand implements Callable<Integer> {
       description = "How long to wait for all nodes (default: 3m; a bare number is seconds).")
   private Duration wait = Duration.ZERO;
 
+  @Option(
+      names = "--service",
+      description =
+          "Add a crypto service with embedded storage and an example policy, unless there is one.")
+  private boolean service;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     FastPrimitives.install();
     try (Stages stages = progress.open()) {
-      run(stages);
+      return run(stages);
     }
-    return ExitCode.DONE.code();
   }
 
-  private void run(Stages stages) throws IOException, InterruptedException {
+  private int run(Stages stages) throws IOException, InterruptedException {
     RingFolder ring = options.folder();
     boolean created = new RingCreation(options, shape, existing, people, stages).runIfMissing();
     if (!created) {
@@ -113,10 +119,29 @@ public final class UpCommand implements Callable<Integer> {
       stages.finish();
       Console.say("ring " + options.ring() + " is up");
       next.forEach(Console::say);
+      int exit = service ? addService(created) : ExitCode.DONE.code();
       if (options.json()) {
         Console.json(status);
       }
+      return exit;
     }
+  }
+
+  /** Adds the service. A ring that was just created needs no confirmation of the change. */
+  private int addService(boolean created) throws IOException, InterruptedException {
+    RingOptions step =
+        RingOptions.of(options.home(), options.ring(), created || options.isNonInteractive());
+    LocalService local = new LocalService(step);
+    if (local.exists()) {
+      Console.say(
+          "a service is sealed after each start: see 'countersign service status' and 'service unseal'");
+      return ExitCode.DONE.code();
+    }
+    int exit = local.create(wait);
+    if (exit == ExitCode.DONE.code()) {
+      local.introduction().forEach(Console::say);
+    }
+    return exit;
   }
 
   /** Returns a notice that lists the given options that apply only to a new ring. */

@@ -1,0 +1,147 @@
+package io.countersign.deploy.cli.internal.member;
+
+import io.countersign.client.internal.Attachments;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.policy.Names;
+import io.countersign.deploy.local.LocalPlan;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.PartyKeys;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Services;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.logon.UserFile;
+import io.countersign.service.internal.policy.ExamplePolicy;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The crypto service of {@code up --service}: one node with embedded storage, the example policy
+ * and one local user. A single record adds the node, its domain, the unwrap key and the policy.
+ */
+public final class LocalService {
+  /** The name of the node. */
+  public static final String NODE = "service";
+
+  private static final String USER =
+      ExamplePolicy.USER.substring(ExamplePolicy.USER.indexOf(':') + 1);
+
+  private final RingOptions options;
+  private final RingFolder folder;
+
+  /**
+   * @param options select a running local ring
+   */
+  public LocalService(RingOptions options) {
+    this.options = options;
+    this.folder = options.existing();
+  }
+
+  /** Returns true if the ring has a service on this machine. */
+  public boolean exists() {
+    return folder.nodeNames().stream()
+        .anyMatch(name -> folder.node(name).role().equals(Optional.of(Role.SERVICE)));
+  }
+
+  /**
+   * Enrols and installs the node, which the ring's supervisor then starts. An interrupted or
+   * unapproved run can be repeated.
+   *
+   * @return the exit code
+   */
+  public int create(Duration wait) throws IOException, InterruptedException {
+    try (RingUpdater updater = RingUpdater.open(options, ChangeOptions.waiting(wait))) {
+      Ring now = updater.ring();
+      ServiceOptions service =
+          ServiceOptions.withKeys(
+              Names.activeKeys(now).stream().filter(LocalPlan.MAIN::equals).toList());
+      List<JoinRequest> requests =
+          List.of(Handover.localRequest(now, options.home(), NODE, Role.SERVICE));
+      createUser(Newcomer.of(options.home(), NODE).path());
+      ServiceJoin join = new ServiceJoin(updater, service, requests, true);
+      join.provideUnwrapKey(Optional.of(options.home()));
+      Services.Domain domain = withPolicy(service.domain(now), updater);
+      Handover.local()
+          .prepare(updater, options, requests, List.of(), options.home(), new NodeSettings());
+      return join.endWith(
+          updater.apply(
+              ring ->
+                  join.addTo(PartyChanges.addNodes(ring, requests, List.of()), ring)
+                      .policy(policy -> policy.services(all -> all.with(domain))),
+              "the ring has a crypto service"));
+    }
+  }
+
+  /** Gives a domain the example policy, unless it has one. */
+  private Services.Domain withPolicy(Services.Domain domain, RingUpdater updater)
+      throws IOException, InterruptedException {
+    if (!domain.policyHash().isEmpty()) {
+      return domain;
+    }
+    String text = ExamplePolicy.text(domain.name(), LocalPlan.MAIN);
+    if (Files.notExists(policyFile())) {
+      PrivateFiles.create(policyFile(), text);
+    }
+    Attachments attachments = new Attachments(updater.session().access().coordinators());
+    return domain.withPolicy(attachments.put(Octets.of(text.getBytes(StandardCharsets.UTF_8))), 1);
+  }
+
+  /** Puts the user into the directory of the node that is about to be installed. */
+  private void createUser(Path node) throws IOException {
+    char[] password = PartyKeys.passphrase(new SecureRandom());
+    try {
+      Files.deleteIfExists(passwordFile());
+      PartyKeys.secret(passwordFile(), password);
+      UserFile.put(
+          PrivateFiles.folder(node.resolve("service")).resolve("users"), USER, password, Set.of());
+    } finally {
+      Arrays.fill(password, '\0');
+    }
+  }
+
+  private Path passwordFile() {
+    return folder.clientConfig().resolveSibling("service.password");
+  }
+
+  private Path policyFile() {
+    return folder.path().resolve("policy.conf");
+  }
+
+  /** Returns the lines that tell the user of a new service what to try. */
+  public List<String> introduction() {
+    List<String> call =
+        new ArrayList<>(
+            List.of(
+                "countersign",
+                "do",
+                "encrypt",
+                "--from",
+                "billing",
+                "--to",
+                "archive",
+                "--type",
+                "invoice",
+                "FILE"));
+    if (!options.ring().equals(RingOptions.DEFAULT_RING)) {
+      call.addAll(List.of("--ring", options.ring()));
+    }
+    return List.of(
+        "the service's policy is an EXAMPLE: edit %s, then run 'countersign admin policy' on it"
+            .formatted(policyFile()),
+        "its user is %s, with the password in %s".formatted(ExamplePolicy.USER, passwordFile()),
+        "Try it:",
+        "  " + String.join(" ", call));
+  }
+}
