@@ -59,7 +59,7 @@ public final class Admission {
         && ring.formatVersion() < AccessPolicy.RECORD_VERSION) {
       throw new EvidenceException(
           "request:purpose",
-          "unwrapping needs records of version 3: run 'countersign admin upgrade'");
+          "unwrapping needs records of version 3, which any change of members or policy brings");
     }
     ExpiryCheck.check(request.request(), content, ring, now);
     return request;

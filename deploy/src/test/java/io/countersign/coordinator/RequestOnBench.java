@@ -1,6 +1,8 @@
 package io.countersign.coordinator;
 
 import io.countersign.coordinator.internal.combine.CombineRunner;
+import io.countersign.coordinator.internal.event.AuditEntries;
+import io.countersign.coordinator.internal.event.EvidenceWriter;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.Health;
@@ -8,10 +10,14 @@ import io.countersign.coordinator.internal.health.LatencyEstimator;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.request.RequestEffect;
 import io.countersign.coordinator.internal.request.RequestInput;
+import io.countersign.coordinator.internal.request.RequestViews;
 import io.countersign.coordinator.internal.request.StepContext;
 import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -27,6 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs the real {@link RequestCore} and {@link CombineRunner} without an actor, on a clock that the
@@ -38,8 +46,10 @@ public final class RequestOnBench {
   private final Map<String, Health.Node> nodes = new HashMap<>();
   private final Deque<RequestEffect.Compute> work = new ArrayDeque<>();
   private final List<Failure> failures = new ArrayList<>();
+  private final List<RequestEvent> journal = new ArrayList<>();
   private RequestState stored = RequestState.EMPTY;
   private TransientState progress = TransientState.NONE;
+  private Optional<Supplier<RequestView>> view = Optional.empty();
   private Optional<Instant> wake = Optional.empty();
 
   /** An outgoing message. */
@@ -65,8 +75,10 @@ public final class RequestOnBench {
     this.nodes.putAll(other.nodes);
     this.work.addAll(other.work);
     this.failures.addAll(other.failures);
+    this.journal.addAll(other.journal);
     this.stored = other.stored;
     this.progress = other.progress;
+    this.view = other.view;
     this.wake = other.wake;
   }
 
@@ -96,6 +108,33 @@ public final class RequestOnBench {
 
   public List<Sent> tick(Instant now) {
     return step(new RequestInput.Tick(), now);
+  }
+
+  /** Forgets all but the journal, and resumes from that. */
+  public List<Sent> restart(Instant now) {
+    stored = RequestState.EMPTY;
+    progress = TransientState.NONE;
+    work.clear();
+    journal.forEach(event -> stored = stored.apply(event, core.ring()));
+    return step(new RequestInput.Resumed(), now);
+  }
+
+  /** Returns the request as its requester sees it after the last step, without a signature. */
+  public RequestView view() {
+    return view.orElseThrow().get();
+  }
+
+  /** Returns the evidence of a signed request, with a release entry of the given time. */
+  public EvidenceFile evidence(Instant at, UnaryOperator<String> statement) {
+    RequestEvent.Signed signed = (RequestEvent.Signed) stored.ending().orElseThrow();
+    LogEntry entry = AuditEntries.of(List.of(signed), stored, core.ring().sequence()).get(0);
+    RequestState logged = RequestState.EMPTY;
+    for (RequestEvent event : journal) {
+      RequestEvent written =
+          event.equals(signed) ? signed.logged(LogRecord.of(at, entry).line(), "") : event;
+      logged = logged.apply(written, core.ring());
+    }
+    return EvidenceWriter.of(logged, core.ring(), statement).file();
   }
 
   /** Returns true if a combining job is queued. */
@@ -141,6 +180,12 @@ public final class RequestOnBench {
             progress,
             input,
             new StepContext(now, now, now, health, true, true, LatencyEstimator.UNKNOWN));
+    journal.addAll(step.events());
+    view =
+        Optional.of(
+            () ->
+                new RequestViews(core.ring())
+                    .of(step.stored(), step.progress(), step.quorumView()));
     stored = step.stored();
     progress = step.progress();
     wake = step.wake();

@@ -3,10 +3,12 @@ package io.countersign.device;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A vault of a device's shares, taken directly from the dealer. Stands in for {@link
@@ -29,6 +31,15 @@ public final class DealtVault {
       };
 
   private DealtVault() {}
+
+  /** Returns a vault of one share, which the caller keeps open. */
+  public static ShareVault of(String key, PublicRecord record, KeyShare share) {
+    return new ShareVault(
+        Engines.best(),
+        List.of(new ShareVault.Held(key, record, share)),
+        Set.of(record.keyId()),
+        List.of());
+  }
 
   /**
    * @param index of the device in every key of the ring

@@ -111,6 +111,10 @@ final class PlanAccessCheck {
             + " self-approval");
     require(
         settings.filter(AccessPolicy.Key::ownerConsent).isEmpty()
+            || !key.purpose().equals(Purposes.UNWRAP),
+        named + " never signs, so it cannot consent to a change: set owner-consent = false");
+    require(
+        settings.filter(AccessPolicy.Key::ownerConsent).isEmpty()
             || signs(key, name -> mayConsent(name, key)),
         named
             + " could never consent to a change: give it people, or machines with a rule for the"

@@ -67,6 +67,9 @@ final class QuorumRules {
         requireQuorum(is, key, device, able);
       }
     }
+    require(
+        !key.unwraps() || !next.settings(name).ownerConsent(),
+        "key " + name + " never signs, so it cannot give owner consent: leave that setting off");
     boolean wasUnable = before.settings(name).ownerConsent() && !last.canConsent(key);
     require(
         isNew || wasUnable || !next.settings(name).ownerConsent() || roster.canConsent(key),

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.unwrap.SealedPartials;
 import io.countersign.protocol.offline.EvidenceFile.Signer;
 import io.countersign.protocol.thresholdrsa.Blame;
 import io.countersign.protocol.thresholdrsa.CombineResult;
@@ -102,6 +103,21 @@ final class AttemptCheck {
    */
   Signature signature() {
     return header.mode() == SigningMode.PARALLEL ? combined() : finished();
+  }
+
+  /**
+   * Returns the result of an unwrap request, as the coordinator released it.
+   *
+   * @throws EvidenceException {@code evidence:missing}, {@code partial:signature}
+   */
+  Octets sealed(int attempt) {
+    List<SealedPartials.Part> parts = new ArrayList<>();
+    for (Signer signer : signers) {
+      Octets signed = SealedPartials.signed(header.hash(), signer.device(), signer.y());
+      require(signer, "the sealed value", "partial:signature", signer.signature(), signed);
+      parts.add(new SealedPartials.Part(signer.device(), signer.y(), signer.signature()));
+    }
+    return new SealedPartials(attempt, record.keyId().octets(), header.row(), parts).encode();
   }
 
   private Signature combined() {

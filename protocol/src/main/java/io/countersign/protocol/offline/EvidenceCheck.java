@@ -84,12 +84,13 @@ public final class EvidenceCheck {
    */
   public static EvidenceReport report(
       EvidenceFile file, Octets pin, Subject document, Optional<Octets> signature) {
-    return new EvidenceCheck(file, ring(file.records(), pin)).run(document, signature);
+    return ofSignature(file, ring(file.records(), pin)).run(document, signature);
   }
 
   /**
    * Checks an evidence file by itself. The result holds for the digest in its request, and says
-   * nothing about any particular file.
+   * nothing about any particular file. This alone also takes the evidence of an unwrap request,
+   * whose values are sealed: it shows who gave them, and not that they are right.
    */
   public static EvidenceReport report(EvidenceFile file, Octets pin) {
     EvidenceCheck check = new EvidenceCheck(file, ring(file.records(), pin));
@@ -109,7 +110,15 @@ public final class EvidenceCheck {
    * @param ring the configuration at the time of signing
    */
   static Findings combine(EvidenceFile file, Ring ring, Subject document) {
-    return new EvidenceCheck(file, ring).run(document, Optional.empty()).findings();
+    return ofSignature(file, ring).run(document, Optional.empty()).findings();
+  }
+
+  private static EvidenceCheck ofSignature(EvidenceFile file, Ring ring) {
+    EvidenceCheck check = new EvidenceCheck(file, ring);
+    if (check.key.record().unwraps()) {
+      throw Findings.unsigned();
+    }
+    return check;
   }
 
   private EvidenceReport run(Subject document, Optional<Octets> signature) {
@@ -140,12 +149,13 @@ public final class EvidenceCheck {
     release.requireOf(
         request, file.attempt(), attempt.devices().stream().map(Ring.Party::name).toList());
     attempt.requireVotes();
-    Signature made = attempt.signature();
-    if (signature.isPresent() && !signature.get().equals(made.octets())) {
+    Signature made = key.record().unwraps() ? null : attempt.signature();
+    Octets result = made == null ? attempt.sealed(file.attempt()) : made.octets();
+    if (signature.isPresent() && !signature.get().equals(result)) {
       throw new EvidenceException(
           "signature:other", "the signature is valid, but the evidence is for a different one");
     }
-    if (!made.octets().sha256().hex().equals(release.signature())) {
+    if (!result.sha256().hex().equals(release.signature())) {
       throw new EvidenceException("log:released", "the coordinator logged another signature");
     }
     Findings findings =

@@ -1,10 +1,12 @@
 package io.countersign.protocol.offline;
 
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Signature;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The verified facts in an evidence file.
@@ -18,7 +20,8 @@ import java.util.List;
  * @param devices in signing order
  * @param coordinator the coordinator that logged the release
  * @param at the time of release, by that coordinator's clock
- * @param signature the RSA signature combined from the partial signatures
+ * @param signature the RSA signature combined from the partial signatures; null for an unwrap
+ *     request
  */
 public record Findings(
     String ring,
@@ -30,9 +33,27 @@ public record Findings(
     List<Device> devices,
     String coordinator,
     Instant at,
-    Signature signature) {
+    @Nullable Signature signature) {
   public Findings {
     devices = List.copyOf(devices);
+  }
+
+  /**
+   * @throws EvidenceException {@code evidence:unwrap} for an unwrap request
+   */
+  @Override
+  public Signature signature() {
+    if (signature == null) {
+      throw unsigned();
+    }
+    return signature;
+  }
+
+  static EvidenceException unsigned() {
+    return new EvidenceException(
+        "evidence:unwrap",
+        "this is the evidence of an unwrap request, which has no signature: check it without a"
+            + " document, in the console or with 'countersign audit evidence'");
   }
 
   /** A signing device and the agents who approved the request for it. */

@@ -221,7 +221,10 @@ class ContentKindTest {
             Arrays.stream(ContentKind.values())
                 .filter(kind -> kind != ContentKind.UNREADABLE)
                 .map(ContentKind::purpose))
-        .containsExactlyInAnyOrderElementsOf(KeyRecord.PURPOSES);
+        .containsExactlyInAnyOrderElementsOf(
+            KeyRecord.PURPOSES.stream()
+                .filter(purpose -> !purpose.equals(Purposes.UNWRAP))
+                .toList());
   }
 
   private static byte[] octets(String name) {

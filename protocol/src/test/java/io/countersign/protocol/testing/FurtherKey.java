@@ -4,6 +4,7 @@ import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.PublicRecordEntry;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.thresholdrsa.Dealer;
@@ -78,7 +79,7 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
       KeyRecord like, String name, String purpose, Dealing dealing, Family family) {
     KeyRecord record =
         new KeyRecord(
-            KeyRecord.VERSION,
+            Purposes.ofField(purpose).recordVersion(),
             name,
             1,
             purpose,

@@ -60,6 +60,16 @@ public final class TestResharing {
     return added == null ? made.identity(party) : added;
   }
 
+  /** Makes the shares of an added key available. */
+  public void use(FurtherKey key) {
+    PublicRecord sharing = key.shared();
+    Map<Integer, KeyShare> held = new HashMap<>();
+    for (int index = 1; index <= sharing.threshold().n(); index++) {
+      held.put(index, key.dealing().share(sharing.family(), index).load(Engines.best()));
+    }
+    shares.put(sharing.keyId(), held);
+  }
+
   /** Returns a share of any epoch. The caller must not close it. */
   public KeyShare share(String key, PublicRecord sharing, int index) {
     return shares

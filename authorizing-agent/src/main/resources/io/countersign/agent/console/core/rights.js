@@ -64,7 +64,7 @@ export function requireSignable(ring, { request, content, batch, grant }, now) {
   for (const entry of batch ?? []) allow(algorithms.includes(entry.alg), 'content:kind', `key ${key.name} does not allow ${entry.alg}`);
 
   const isAdmin = key.name === ADMIN_KEY;
-  const always = batch || grant ? [] : ['admin', 'unlock', ...(isAdmin ? ['x509'] : [])];
+  const always = batch || grant ? [] : [...(key.purpose === 'unwrap' ? [] : ['admin']), 'unlock', ...(isAdmin ? ['x509'] : [])];
   for (const one of grant?.purposes ?? batch?.map((entry) => entry.purpose) ?? [purpose]) {
     allow([...always, ...key.purpose.split(',')].includes(one), 'request:purpose', `key ${key.name} is for ${key.purpose}, not for ${one}`);
   }

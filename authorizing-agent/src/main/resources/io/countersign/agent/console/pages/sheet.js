@@ -117,7 +117,7 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
     fill(body, h('p', { class: 'muted' }, text === null ? 'Your copy is binary data.' : 'From your own copy:'), text !== null && preview(text),
       request.size >= 0 && h('div', {}, button('Send it to the server for a description', describe)));
   }
-  const copies = !grant && !['admin', 'unlock'].includes(request.purpose) && copiesCard({
+  const copies = !grant && !['admin', 'unlock', 'unwrap'].includes(request.purpose) && copiesCard({
     compare: batch && list ? batchCopies(batch, list.marks) : oneCopy(request, request.form === 'digest' || ['signing-input', 'cms', 'jws'].includes(described?.kind ?? ''), showCopy),
     several: Boolean(batch), spoken: request.size < 0 ? request : null, onMatch, signal,
   });

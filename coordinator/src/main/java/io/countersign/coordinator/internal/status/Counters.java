@@ -60,6 +60,8 @@ public final class Counters {
         failed.excluded().stream()
             .filter(RequestEvent.Exclusion::culprit)
             .forEach(e -> add(culprits, after.resolved().nameOf(e.device()) + ' ' + e.check()));
+      } else if (event instanceof RequestEvent.Signed && after.resolved().isUnwrap()) {
+        unsigned(RequestView.COMPLETED);
       } else if (event instanceof RequestEvent.Signed signed) {
         partials += signed.partials().size() + signed.hops().size();
         signed(took);

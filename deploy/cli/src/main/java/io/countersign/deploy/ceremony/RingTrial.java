@@ -12,12 +12,14 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.thresholdrsa.Capsule;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
 import io.countersign.protocol.thresholdrsa.Hop;
 import io.countersign.protocol.thresholdrsa.KeyShare;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
 import io.countersign.protocol.thresholdrsa.PartialSigner;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -224,7 +226,7 @@ public final class RingTrial {
     SessionHeader header =
         new AttemptPlan(1, record.family().mode(), record.keyId(), record.epoch(), row, signers)
             .header(key, request.request(), request.id());
-    EncodedMessage em = record.encode(header);
+    EncodedMessage em = key.record().unwraps() ? capsule(record, header) : record.encode(header);
     Combiner combiner = new Combiner(record, installed.engine().publicPower());
     try {
       CombineResult result =
@@ -236,6 +238,14 @@ public final class RingTrial {
           : Optional.of(String.valueOf(result));
     } catch (CheckFailed e) {
       return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** A key of purpose unwrap never signs, so its trial opens an empty capsule. */
+  private EncodedMessage capsule(PublicRecord record, SessionHeader header) {
+    Octets label = Octets.of(DOCUMENT);
+    try (Capsule.Drawn drawn = Capsule.draw(record.modulus(), label, random)) {
+      return drawn.capsule().message(record.modulus(), label, header);
     }
   }
 

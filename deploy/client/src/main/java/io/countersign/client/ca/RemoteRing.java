@@ -27,6 +27,7 @@ record RemoteRing(RingAccess access) implements CaRing {
   public List<RingKey> keys() {
     return access.ring().keys().stream()
         .filter(key -> !key.deleted() && !key.name().equals(RingRecord.SWA))
+        .filter(key -> !key.record().unwraps())
         .map(key -> access.key(key.name()))
         .toList();
   }

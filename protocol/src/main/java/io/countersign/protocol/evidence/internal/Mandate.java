@@ -244,10 +244,13 @@ public final class Mandate {
                 kind, Instant.ofEpochSecond(notBefore()), Instant.ofEpochSecond(notAfter())));
   }
 
-  /** Requires a purpose that a mandate may cover: any that a key can have, except admin. */
+  /**
+   * Requires a purpose that a mandate may cover: any that a key can have, except admin and unwrap.
+   */
   static void requireUsable(String purpose, String kind) {
     check(
-        Purposes.KNOWN.contains(purpose) && !purpose.equals(Purposes.ADMIN),
+        Purposes.KNOWN.contains(purpose)
+            && !List.of(Purposes.ADMIN, Purposes.UNWRAP).contains(purpose),
         kind,
         "a " + kind + " cannot cover the purpose '" + Name.printable(purpose) + "'");
   }

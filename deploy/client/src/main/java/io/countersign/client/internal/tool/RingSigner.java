@@ -69,7 +69,10 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
   private static List<ToolKey> offered(
       Collection<Ring.KeySet> all, ToolSettings settings, CertificateChains chains) {
     List<Ring.KeySet> usable =
-        all.stream().filter(key -> !key.deleted() && !key.name().equals(RingRecord.SWA)).toList();
+        all.stream()
+            .filter(key -> !key.deleted() && !key.name().equals(RingRecord.SWA))
+            .filter(key -> !key.record().unwraps())
+            .toList();
     List<String> names = usable.stream().map(Ring.KeySet::name).toList();
     for (String wanted : settings.keys()) {
       if (!names.contains(wanted)) {

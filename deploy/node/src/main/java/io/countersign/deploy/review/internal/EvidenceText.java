@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
 import java.time.Instant;
@@ -20,8 +21,9 @@ public final class EvidenceText {
         "asked for by %s, as '%s': request %s"
             .formatted(found.request().requester(), found.request().name(), found.requestId()));
     report.cover().map(EvidenceText::line).ifPresent(lines::add);
+    String verb = UnwrapDocument.isRequested(found.request()) ? "unwrapped" : "signed";
     for (Findings.Device device : found.devices()) {
-      lines.add(line(device.name(), report.approversOf(device)));
+      lines.add(verb + line(device.name(), report.approversOf(device)));
     }
     lines.add(
         "%s, released %s by the clock of %s"
@@ -50,7 +52,7 @@ public final class EvidenceText {
 
   private static String line(String device, List<EvidenceReport.Approver> approvers) {
     String served = approvers.isEmpty() ? device : approvers.get(0).device();
-    return "signed by %s, approved %s by %s"
+    return " by %s, approved %s by %s"
         .formatted(
             device,
             served.equals(device) ? "there" : "as a local change at " + served,

@@ -104,7 +104,8 @@ public final class GrantCommand implements Callable<Integer> {
     }
     Optional<Instant> start = start(Instant.now());
     try (Session session = Session.current(options.existing())) {
-      Grants.Wish wish = new Grants.Wish(key, purposes(session.key(key)), count, start, valid);
+      Grants.Wish wish =
+          new Grants.Wish(key, purposes(session.signingKey(key)), count, start, valid);
       RequestProgress progress = new RequestProgress(Console::say);
       return report(
           Grants.ask(

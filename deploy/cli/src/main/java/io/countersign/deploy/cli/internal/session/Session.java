@@ -11,6 +11,7 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.policy.SigningRule;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -121,6 +122,15 @@ public final class Session implements AutoCloseable {
                         + name
                         + "'; it has "
                         + ring().keys().stream().map(Ring.KeySet::name).toList()));
+  }
+
+  /** As {@link #key}, for a key that is to sign. */
+  public Ring.KeySet signingKey(String name) {
+    Ring.KeySet key = key(name);
+    if (key.record().unwraps()) {
+      throw new CommandFailure(ExitCode.REFUSED, SigningRule.neverSigns(name));
+    }
+    return key;
   }
 
   @Override

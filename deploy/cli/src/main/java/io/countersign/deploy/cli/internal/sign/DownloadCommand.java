@@ -89,6 +89,12 @@ public final class DownloadCommand implements Callable<Integer> {
     try (Session session = Session.open(options.existing())) {
       String id = RequestIds.resolve(request, session.api());
       RequestView first = session.api().show(id, Duration.ZERO);
+      if (session.ring().key(first.key()).filter(key -> key.record().unwraps()).isPresent()) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            "request %s unwraps a secret for the process that made it, and has no signature: see it with 'countersign status'"
+                .formatted(id));
+      }
       if (List.of(RequestView.APPROVED, RequestView.COMPLETED).contains(first.state())) {
         throw new CommandFailure(
             ExitCode.LOCAL,

@@ -147,7 +147,7 @@ public final class SignCommand implements Callable<Integer> {
     List<SignatureOutput> targets = targets(sources, format);
     try (Session session = Session.current(options.existing())) {
       ExpiryNotice.print(session, options.existing());
-      Ring.KeySet keySet = session.key(key);
+      Ring.KeySet keySet = session.signingKey(key);
       if (sources.size() > 1) {
         List<FileJob> jobs = new ArrayList<>();
         for (int i = 0; i < sources.size(); i++) {
@@ -272,7 +272,7 @@ public final class SignCommand implements Callable<Integer> {
     try (Session session = Session.open(options.existing())) {
       RecordSync.refresh(session);
       ExpiryNotice.print(session, options.existing());
-      Ring.KeySet keySet = session.key(key);
+      Ring.KeySet keySet = session.signingKey(key);
       Document document =
           byDigest.isPresent() ? byDigest.get() : source.read(List.of(algorithm.hashAlgorithm()));
       Requests.Wish wish =

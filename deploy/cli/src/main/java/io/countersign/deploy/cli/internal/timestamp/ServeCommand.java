@@ -105,7 +105,7 @@ final class ServeCommand implements Callable<Integer> {
             .map(der -> RecordKeys.certificate(key, der.hex()))
             .toList();
     try (Session session = Session.current(options.existing())) {
-      Ring.KeySet keySet = session.key(key);
+      Ring.KeySet keySet = session.signingKey(key);
       RingStamper stamper = new RingStamper(session.access(), key, grant, wait);
       TimeStampAuthority authority =
           new TimeStampAuthority(stamper, chain, policy, Clock.systemUTC(), Console::say);
