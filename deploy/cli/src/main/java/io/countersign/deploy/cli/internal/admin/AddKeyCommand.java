@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.admin;
 
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.ceremony.PlanFile;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.ceremony.PlanOutput;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
@@ -13,6 +14,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingChange;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,8 +47,16 @@ final class AddKeyCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description =
           "A description of the keys, if the devices are on this machine, or the transcript"
-              + " of a finished ceremony between machines.")
+              + " of a finished ceremony between machines. With --purpose, the key's name.")
   private Path file = Path.of("");
+
+  @Option(
+      names = "--purpose",
+      paramLabel = "unwrap",
+      description =
+          "Add one key that unwraps secrets and never signs, with the size, devices and threshold"
+              + " of the admin key. The devices must be on this machine.")
+  private Optional<String> purpose = Optional.empty();
 
   @Option(
       names = "--output",
@@ -60,6 +70,9 @@ final class AddKeyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (purpose.isPresent()) {
+      return addUnwrapKey(purpose.get());
+    }
     Clock clock = Clock.systemUTC();
     try (RingUpdater updater = RingUpdater.open(options, admin)) {
       Session session = updater.session();
@@ -80,16 +93,35 @@ final class AddKeyCommand implements Callable<Integer> {
       if (PlanFile.isOfOneCeremony(file)) {
         return add(FurtherKeys.ofTranscript(file), updater);
       }
-      KeyDealing dealing = new KeyDealing(updater, further, file);
-      Optional<List<String>> added = dealing.added();
-      return dealing.endWith(
-          added.isPresent()
-              ? updater.apply(RingChange::of, done(added.get()))
-              : add(dealing.deal(this::dealt), updater));
+      return add(new KeyDealing(updater, further, file), updater);
     }
   }
 
+  private int addUnwrapKey(String typed) throws IOException, InterruptedException {
+    if (!typed.strip().equalsIgnoreCase(Purposes.UNWRAP) || output.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--purpose takes only unwrap, and no --output: describe other keys in a file, see"
+              + " docs/administration.md");
+    }
+    try (RingUpdater updater = RingUpdater.open(options, admin)) {
+      return add(KeyDealing.ofUnwrapKey(updater, options.home(), file.toString()), updater);
+    }
+  }
+
+  private int add(KeyDealing dealing, RingUpdater updater)
+      throws IOException, InterruptedException {
+    Optional<List<String>> added = dealing.added();
+    return dealing.endWith(
+        added.isPresent()
+            ? updater.apply(RingChange::of, done(added.get()))
+            : add(dealing.deal(this::dealt), updater));
+  }
+
   private int add(Outcome made, RingUpdater updater) throws IOException, InterruptedException {
+    for (Outcome.FurtherKey key : made.further()) {
+      KeyDealing.requireVersion(key.record().name(), key.record().purposes(), updater);
+    }
     Session session = updater.session();
     return updater.apply(
         ring -> change(made, session),

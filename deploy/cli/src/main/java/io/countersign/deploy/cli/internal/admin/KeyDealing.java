@@ -12,8 +12,10 @@ import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PublicDataSize;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -74,7 +76,7 @@ public final class KeyDealing {
                 String.join("\", \"", devices));
     Path file = PrivateFiles.folder(updater.folder().run()).resolve(name + ".conf");
     PrivateFiles.replace(file, text);
-    Console.say("generating the key " + name + ", which protects the service's root key");
+    Console.say("generating the key " + name + ", which unwraps secrets and never signs");
     return new KeyDealing(
         updater, new FurtherKeys(home, ring, line -> {}, Clock.systemUTC()), file);
   }
@@ -121,6 +123,14 @@ public final class KeyDealing {
     return added;
   }
 
+  /** Requires the record version that a key's purposes need. */
+  static void requireVersion(String key, Purposes purposes, RingUpdater updater)
+      throws IOException, InterruptedException {
+    updater.requireVersion(
+        purposes.contains(Purposes.UNWRAP) ? AccessPolicy.RECORD_VERSION : purposes.recordVersion(),
+        "of the purposes of key " + key);
+  }
+
   /**
    * Rejects a plan whose keys would not fit in the configuration record, before any share is dealt.
    */
@@ -140,8 +150,7 @@ public final class KeyDealing {
       }
     }
     for (PlanKey key : plan.keys()) {
-      updater.requireVersion(
-          key.purposes().recordVersion(), "of the purposes of key " + key.name());
+      requireVersion(key.name(), key.purposes(), updater);
     }
     long json =
         Json.write(ring.record()).length + added.stream().mapToLong(PublicDataSize::of).sum();
