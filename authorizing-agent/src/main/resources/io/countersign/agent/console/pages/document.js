@@ -11,7 +11,7 @@ import { badge, button, errorNotice, facts, notice } from '../ui/parts.js';
 /** @import {Session} from '../core/session.js' */
 /** @typedef {{action: string, text: string, details: string[]}} Change */
 /** @typedef {{type: string, label: string, text: string}} Item */
-/** @typedef {{kind: string, title: string, changes: Change[], items: Item[], cut: boolean, warnings: string[]}} Review */
+/** @typedef {{kind: string, title: string, changes: Change[], items: Item[], cut: boolean, warnings: string[], attachments?: string[]}} Review */
 
 const FIRST_LINES = 40;
 const FIRST_CHARS = 8000;
@@ -53,12 +53,30 @@ export async function review(session, { id, text, request }, content, options = 
   }
   const body = { request: text, content: base64url(content), ...options };
   /** @type {Review} */
-  const described = await session.post('/api/review', { ...body, previous }).catch(async (error) => {
+  let described = await session.post('/api/review', { ...body, previous }).catch(async (error) => {
     if (error.status !== 413 || !previous) throw error;
     const alone = await session.post('/api/review', body);
     return { ...alone, warnings: ['it is too large to compare with the last CRL here: use countersign inbox', ...alone.warnings] };
   });
+  if (described.attachments?.length) {
+    described = await session.post('/api/review', { ...body, attachments: await policyTexts(session, described.attachments) });
+  }
   return { ...described, warnings: described.warnings.map((warning) => warning.replace(TERMINAL_HINT, '')) };
+}
+
+/**
+ * Fetches the policies that a record names, as far as the coordinator has them. The node checks their hashes.
+ * @param {Session} session
+ * @param {string[]} hashes
+ */
+async function policyTexts(session, hashes) {
+  /** @type {Record<string, string>} */
+  const texts = {};
+  for (const hash of hashes) {
+    const answer = await session.calls.find(`/v1/attachments/${hash}`);
+    if (answer) texts[hash] = base64url(fromBase64(JSON.parse(new TextDecoder().decode(answer)).content));
+  }
+  return texts;
 }
 
 /**

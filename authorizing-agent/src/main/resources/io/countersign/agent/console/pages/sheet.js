@@ -142,6 +142,7 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
  */
 function obstacle({ content, request }, described, match) {
   if (match === 'differs') return 'You cannot approve while your comparison fails.';
+  if (described?.kind === 'unseen-policy') return 'You cannot approve until the new policy can be shown.';
   if (content) return described ? '' : 'You cannot approve until the document can be shown.';
   return match === 'matches' ? '' : `To approve, first choose your copy of the document${request.size < 0 ? ' or enter its digest' : ''}.`;
 }

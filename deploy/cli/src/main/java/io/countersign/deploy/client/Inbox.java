@@ -3,6 +3,7 @@ package io.countersign.deploy.client;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.Card;
 import io.countersign.client.ca.internal.CrlAnswer;
+import io.countersign.client.internal.Attachments;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
@@ -149,8 +150,17 @@ public final class Inbox {
 
   /** Returns the newest CRL of a request's key, if there is one. The caller must verify it. */
   public Optional<Octets> newestCrl(String id) throws InterruptedException {
+    return find(PATH + "/" + id + "/crl").map(CrlAnswer::read);
+  }
+
+  /** Returns the text with this SHA-256 that a record names, if the coordinator has it. */
+  public Optional<Octets> attachment(String sha256) throws InterruptedException {
+    return find(Attachments.PATH + "/" + sha256).map(body -> Attachments.verified(sha256, body));
+  }
+
+  private Optional<byte[]> find(String target) throws InterruptedException {
     try {
-      return Optional.of(CrlAnswer.read(call(PATH + "/" + id + "/crl", "", Duration.ZERO)));
+      return Optional.of(call(target, "", Duration.ZERO));
     } catch (ApiException e) {
       if (e.status() == 404) {
         return Optional.empty();

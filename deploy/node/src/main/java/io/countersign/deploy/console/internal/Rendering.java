@@ -7,6 +7,7 @@ import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.deploy.review.internal.History;
 import io.countersign.deploy.review.internal.MandateReview;
+import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
@@ -28,7 +29,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -42,13 +45,17 @@ record Rendering(VerifiedRecords records, int maxBytes) {
   private static final long RECORDS = 50;
   private static final long MOST_RECORDS = 200;
 
+  /**
+   * @param attachments the hashes of texts that the page must fetch, and post with a second call
+   */
   private record Sheet(
       String kind,
       String title,
       List<Change> changes,
       List<Review.Item> items,
       boolean cut,
-      List<String> warnings) {}
+      List<String> warnings,
+      List<String> attachments) {}
 
   private record Listing(String ring, long current, List<History.Entry> records) {}
 
@@ -64,7 +71,17 @@ record Rendering(VerifiedRecords records, int maxBytes) {
 
   Reply review(WebRoute.Call call) throws IOException, InterruptedException {
     Ring ring = records.ring(call);
-    Review shown = review(ring, Posted.of(call.body().read()));
+    Posted posted = Posted.of(call.body().read());
+    Review document = review(ring, posted);
+    PolicyReview policies = PolicyReview.of(ring, document, posted.bytes("content"));
+    Map<String, Octets> texts = new HashMap<>();
+    for (String hash : policies.hashes()) {
+      posted
+          .part("attachments")
+          .flatMap(all -> all.optionalBytes(hash))
+          .ifPresent(text -> texts.put(hash, text));
+    }
+    Review shown = policies.addTo(document, texts);
     return Reply.json(
         new Sheet(
             shown.kind(),
@@ -72,7 +89,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
             shown.changes(),
             shown.items(),
             shown.cut(),
-            shown.warnings()));
+            shown.warnings(),
+            policies.hashes()));
   }
 
   private static Review review(Ring ring, Posted posted) {

@@ -1,11 +1,15 @@
 package io.countersign.deploy.cli.internal.history;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.inbox.ApproverOptions;
+import io.countersign.deploy.cli.internal.inbox.PolicyTexts;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.Change;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
+import io.countersign.deploy.review.internal.PolicyReview;
+import io.countersign.protocol.evidence.Configuration;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -43,11 +47,18 @@ public final class DiffCommand implements Callable<Integer> {
       description = "Number of the later record (default: the newest).")
   private @Nullable Integer to;
 
-  private record Result(int from, int to, List<Change> changes) {}
+  private record Result(
+      int from,
+      int to,
+      List<Change> changes,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> policies) {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<Revision> revisions = Revision.replay(options.records());
+    return options.records((records, texts) -> show(Revision.replay(records), texts));
+  }
+
+  private int show(List<Revision> revisions, PolicyTexts texts) throws InterruptedException {
     int newest = revisions.size() - 1;
     int first = from == null ? Math.max(0, newest - 1) : from;
     int last = to == null ? newest : to;
@@ -56,16 +67,20 @@ public final class DiffCommand implements Callable<Integer> {
           ExitCode.LOCAL,
           "give record numbers from 0 to " + newest + ", the earlier first: see admin history");
     }
-    ConfigurationDiff diff =
-        ConfigurationDiff.between(
-            revisions.get(first).configuration(), revisions.get(last).configuration());
+    Configuration before = revisions.get(first).configuration();
+    Configuration after = revisions.get(last).configuration();
+    ConfigurationDiff diff = ConfigurationDiff.between(before, after);
+    PolicyReview review =
+        PolicyReview.between(before.policy().services(), after.policy().services());
+    List<String> policies = review.lines(texts.neededBy(review));
     if (options.json()) {
-      Console.json(new Result(first, last, diff.changes()));
+      Console.json(new Result(first, last, diff.changes(), policies));
     } else {
       Console.say(
           (diff.changes().isEmpty() ? "nothing changed" : "changes")
               + " from record %s to record %s".formatted(first, last));
       diff.lines().forEach(Console::print);
+      policies.forEach(Console::print);
     }
     return ExitCode.DONE.code();
   }

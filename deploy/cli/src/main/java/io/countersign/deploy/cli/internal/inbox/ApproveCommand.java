@@ -7,6 +7,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -91,6 +92,12 @@ public final class ApproveCommand implements Callable<Integer> {
           Sheet.of(person, asked).following(predecessors(person, asked, enclosed)).showing(review);
       if (!options.json()) {
         sheet.lines().forEach(Console::say);
+      }
+      if (review.kind().equals(PolicyReview.UNSEEN)) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "nothing is signed, because the new policy cannot be shown: ask the requester to upload"
+                + " it with 'countersign admin policy FILE'");
       }
       confirm(person.name(), terminal());
       return submit(person, sheet, enclosed);

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.agent.ApproverCard;
+import io.countersign.client.internal.Attachments;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.RecordSync;
@@ -37,18 +38,29 @@ public final class ApproverOptions {
   /** A ring's records, from record 0, and the hash that pins the first. */
   public record Records(Octets genesis, List<String> texts) {}
 
+  /** Reads records, and the texts that they name, while the connection is open. */
+  @FunctionalInterface
+  public interface RecordReader<T> {
+    T read(Records records, PolicyTexts texts) throws InterruptedException;
+  }
+
   public boolean json() {
     return ring.json();
   }
 
   /** Fetches the ring's records, as an approver if there is a connection file. */
   public Records records() throws IOException, InterruptedException {
+    return records((records, texts) -> records);
+  }
+
+  /** Like {@link #records()}, and returns the reader's result. */
+  public <T> T records(RecordReader<T> reader) throws IOException, InterruptedException {
     Optional<ConnectionFile> file = isPerson() ? connectionFile() : Optional.empty();
     if (file.isPresent()) {
       try (ApproverCard opened = unlock()) {
         CardConnection own = connect(file.get(), opened);
-        Inbox unused = Inbox.over(own, opened);
-        return new Records(file.get().genesis(), own.records());
+        Inbox inbox = Inbox.over(own, opened);
+        return reader.read(new Records(file.get().genesis(), own.records()), inbox::attachment);
       }
     }
     try (Session session = requester()) {
@@ -58,7 +70,9 @@ public final class ApproverOptions {
         Optional<String> stored = session.keys().records().text(sequence);
         (stored.isPresent() ? stored : session.api().record(sequence)).ifPresent(texts::add);
       }
-      return new Records(session.ring().genesis(), texts);
+      return reader.read(
+          new Records(session.ring().genesis(), texts),
+          sha256 -> new Attachments(session.access().coordinators()).get(sha256));
     }
   }
 

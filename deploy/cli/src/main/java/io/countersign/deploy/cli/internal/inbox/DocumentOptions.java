@@ -8,6 +8,7 @@ import io.countersign.deploy.cli.internal.file.InputFile;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.CrlReview;
 import io.countersign.deploy.review.internal.MandateReview;
+import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.ContentKind;
@@ -81,6 +82,18 @@ final class DocumentOptions {
    * @param content the document, already checked against the request
    */
   Review review(Approver person, Approver.VerifiedRequest asked, Optional<Octets> content)
+      throws IOException, InterruptedException {
+    Review review = ofDocument(person, asked, content);
+    if (content.isEmpty()) {
+      return review;
+    }
+    PolicyReview policies = PolicyReview.of(person.ring(), review, content.get());
+    PolicyTexts texts = sha256 -> person.inbox().attachment(sha256);
+    return policies.addTo(review, texts.neededBy(policies));
+  }
+
+  private Review ofDocument(
+      Approver person, Approver.VerifiedRequest asked, Optional<Octets> content)
       throws IOException, InterruptedException {
     SigningRequest request = asked.signed().request();
     boolean copies = !document.isEmpty() && !isGiven();
