@@ -31,6 +31,7 @@ import io.countersign.deploy.cli.internal.ring.RingCommand;
 import io.countersign.deploy.cli.internal.ring.StatusCommand;
 import io.countersign.deploy.cli.internal.ring.UpCommand;
 import io.countersign.deploy.cli.internal.satellite.SatelliteCommands;
+import io.countersign.deploy.cli.internal.servicepolicy.PolicyCommands;
 import io.countersign.deploy.cli.internal.sign.CancelCommand;
 import io.countersign.deploy.cli.internal.sign.CombineCommand;
 import io.countersign.deploy.cli.internal.sign.DownloadCommand;
@@ -115,6 +116,7 @@ public final class CountersignCommand implements Runnable {
                   NodeCommands.class,
                   AgentCommands.class,
                   TokenCommands.class,
+                  PolicyCommands.class,
                   TimestampCommands.class,
                   SatelliteCommands.class,
                   AuditCommands.class)));

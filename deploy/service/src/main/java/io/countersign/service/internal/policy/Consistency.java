@@ -60,10 +60,7 @@ public final class Consistency {
 
   /** Returns the things in a valid policy that are probably mistakes. */
   public static List<String> warnings(Policy policy) {
-    Map<Flow, List<Use>> readers =
-        policy.rules().stream()
-            .flatMap(rule -> rule.decision().incoming().map(side -> Use.of(rule, side)).stream())
-            .collect(Collectors.groupingBy(Use::flow));
+    Map<Flow, List<Use>> readers = readers(policy);
     Set<String> unused = new TreeSet<>(policy.labels().keySet());
     Set<Integer> warned = new HashSet<>();
     List<String> warnings = new ArrayList<>();
@@ -84,6 +81,33 @@ public final class Consistency {
     return warnings;
   }
 
+  /** Returns a warning for each kind of data that one policy produced and its successor refuses. */
+  public static List<String> losses(Policy before, Policy after) {
+    Map<Flow, List<Use>> earlier = readers(before);
+    Map<Flow, List<Use>> later = readers(after);
+    return before.rules().stream()
+        .flatMap(rule -> rule.decision().outgoing().map(side -> Use.of(rule, side)).stream())
+        .filter(made -> isAccepted(made, earlier.getOrDefault(made.flow(), List.of())))
+        .filter(made -> !isAccepted(made, later.getOrDefault(made.flow(), List.of())))
+        .map(
+            made ->
+                "existing %s data from %s to %s under %s (%s) will be refused: to keep it, see former-mechanisms and former-labels"
+                    .formatted(
+                        made.flow().type(),
+                        made.flow().from(),
+                        made.flow().to(),
+                        made.protection().key(),
+                        made.protection().mechanism()))
+        .distinct()
+        .toList();
+  }
+
+  private static Map<Flow, List<Use>> readers(Policy policy) {
+    return policy.rules().stream()
+        .flatMap(rule -> rule.decision().incoming().map(side -> Use.of(rule, side)).stream())
+        .collect(Collectors.groupingBy(Use::flow));
+  }
+
   /**
    * Without a rule for its flow, data may still be read elsewhere, with a public or exported key.
    */
@@ -94,12 +118,18 @@ public final class Consistency {
           && !output.label().exportable()
           && !output.label().importable();
     }
+    return !isAccepted(made, readers);
+  }
+
+  private static boolean isAccepted(Use made, List<Use> readers) {
+    Protection output = made.protection();
     return readers.stream()
         .map(Use::protection)
-        .noneMatch(
+        .anyMatch(
             input ->
                 input.managed() == output.managed()
                     && input.ringKey() == output.ringKey()
-                    && input.accepts(output.key(), output.mechanism()));
+                    && input.accepts(output.key(), output.mechanism())
+                    && (input.managed() || input.mechanism() == output.mechanism()));
   }
 }

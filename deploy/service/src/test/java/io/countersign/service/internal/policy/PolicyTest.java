@@ -160,6 +160,37 @@ class PolicyTest {
             "line 11: no rule accepts the output of 'encrypt invoice from billing to archive'");
   }
 
+  @Test
+  void aChangeThatStrandsExistingDataIsAWarning() {
+    String kept =
+        TEXT.replace(
+            "A256CBC-HS512, former-mechanisms = [",
+            "ECDH-ES, former-mechanisms = [A256CBC-HS512, ");
+    assertThat(Consistency.losses(POLICY, PolicyReader.parse(kept))).isEmpty();
+    assertThat(
+            Consistency.losses(
+                POLICY, PolicyReader.parse(TEXT.replace("A256CBC-HS512", "ECDH-ES"))))
+        .singleElement()
+        .asString()
+        .startsWith("existing invoice data from billing to archive under invoices (A256CBC-HS512)");
+  }
+
+  @Test
+  void aDenialIsExplainedByTheClosestRules() {
+    assertThat(
+            Explanation.of(POLICY, BILLING, invoice(Operation.DECRYPT, "billing", "archive"))
+                .reasons())
+        .containsExactly(
+            "line 11 lets this caller encrypt invoice from billing to archive",
+            "line 12 is only for local:archive");
+    assertThat(
+            Explanation.of(POLICY, BILLING, invoice(Operation.ENCRYPT, "archive", "billing"))
+                .reasons())
+        .singleElement()
+        .asString()
+        .startsWith("line 11 allows only the opposite direction");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

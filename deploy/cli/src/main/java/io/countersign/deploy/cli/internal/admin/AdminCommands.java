@@ -35,6 +35,7 @@ import io.countersign.deploy.cli.internal.policy.QuorumCommand;
 import io.countersign.deploy.cli.internal.policy.ReplaceCardCommand;
 import io.countersign.deploy.cli.internal.policy.RightsCommand;
 import io.countersign.deploy.cli.internal.policy.RulesCommand;
+import io.countersign.deploy.cli.internal.servicepolicy.AdminPolicyCommand;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.TextFile;
@@ -84,6 +85,7 @@ import picocli.CommandLine.Parameters;
       KeySettingsCommand.class,
       LimitsCommand.class,
       RulesCommand.class,
+      AdminPolicyCommand.class,
       ManufacturerCommands.class,
       ClassCommands.class,
       EngineCommands.class,
