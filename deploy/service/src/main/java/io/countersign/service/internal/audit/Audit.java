@@ -1,0 +1,209 @@
+package io.countersign.service.internal.audit;
+
+import io.countersign.protocol.log.GroupCommitter;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.keys.KeyEvent;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a service's audit entries. An entry holds no data, key, token or password. If it cannot be
+ * written, the act fails with a {@link ServiceException}. Thread-safe.
+ */
+public final class Audit implements Closeable {
+  /** The outcome of a call that succeeded. */
+  public static final String OK = "ok";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
+  private static final int MAX_WAITING = 16_384;
+  private static final int MAX_CHARS = 200;
+
+  private final NodeLog log;
+  private final GroupCommitter committer;
+  private final Segments segments;
+  private final Optional<Forwarder> forwarder;
+  private final Usage usage;
+  private final Strangers strangers = new Strangers();
+  private final AtomicBoolean failing = new AtomicBoolean();
+
+  /** One thread may wait for the collector while the other sums up the strangers. */
+  private final ScheduledExecutorService timer =
+      Executors.newScheduledThreadPool(
+          2,
+          task -> {
+            Thread thread = new Thread(task, "service-audit");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  /**
+   * The state of the trail.
+   *
+   * @param head the number of the last entry
+   * @param collector the syslog collector's address; empty if there is none
+   * @param forwarded the number of the last entry that the collector has taken
+   * @param problem the reason why entries wait; empty if the collector takes them
+   */
+  public record Trail(long head, String collector, long forwarded, String problem) {}
+
+  private Audit(NodeLog log, Segments segments, Optional<Forwarder> forwarder, Clock clock) {
+    this.log = log;
+    this.committer = GroupCommitter.start(log, MAX_WAITING);
+    this.segments = segments;
+    this.forwarder = forwarder;
+    this.usage = new Usage(clock.instant());
+  }
+
+  /**
+   * Starts to write and to forward. Closing the result closes the log.
+   *
+   * @param folder the service's directory, which keeps the position of forwarding
+   */
+  public static Audit start(
+      NodeLog log, Path logFolder, Path folder, String node, AuditSettings settings, Clock clock) {
+    Segments segments = new Segments(logFolder);
+    Optional<Forwarder> forwarder =
+        settings
+            .collector()
+            .map(to -> new Forwarder(segments, folder.resolve("syslog.json"), to, node));
+    Audit audit = new Audit(log, segments, forwarder, clock);
+    audit.repeat(60, audit::sumUpStrangers);
+    forwarder.ifPresent(one -> audit.repeat(1, () -> one.forward(log.head().n())));
+    return audit;
+  }
+
+  private void repeat(int seconds, Runnable task) {
+    var unused = timer.scheduleWithFixedDelay(task, seconds, seconds, TimeUnit.SECONDS);
+  }
+
+  /** Completes once the entry is synced, on the log's thread, so dependent steps must be short. */
+  public CompletableFuture<Void> record(LogEntry entry) {
+    CompletableFuture<Void> synced = new CompletableFuture<>();
+    var unused =
+        committer
+            .submit(List.of(entry))
+            .whenComplete(
+                (written, failure) -> {
+                  if (failure == null) {
+                    failing.set(false);
+                    synced.complete(null);
+                  } else {
+                    synced.completeExceptionally(unwritable(failure));
+                  }
+                });
+    return synced;
+  }
+
+  private ServiceException unwritable(Throwable cause) {
+    if (!failing.getAndSet(true)) {
+      LOG.error("calls are refused, because they cannot be audited: {}", cause.getMessage());
+    }
+    return new ServiceException(
+        503,
+        "audit-unavailable",
+        "the audit log cannot be written, so the service does not act: see the service's output");
+  }
+
+  /** Returns once the entry is synced. */
+  public void write(LogEntry entry) {
+    await(record(entry));
+  }
+
+  /** Waits for a result of {@link #record} or {@link #call}. */
+  public static void await(CompletableFuture<Void> synced) {
+    try {
+      synced.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof ServiceException refusal ? refusal : e;
+    }
+  }
+
+  /** Writes an act of the key server, and returns once it is synced. */
+  public void keyEvent(KeyEvent event) {
+    write(
+        LogEntry.of(
+            "key-" + event.action(),
+            Map.of(
+                "label", event.label(),
+                "uid", event.uid(),
+                "mechanism", event.mechanism(),
+                "by", event.by())));
+  }
+
+  /**
+   * Records and meters a call of an authenticated caller, as {@link #record} does.
+   *
+   * @param op one of a fixed set of names, never the caller's own text
+   * @param outcome {@link #OK}, or the code of the refusal
+   * @param bytes the size of the input
+   * @param details further fields; long texts are cut
+   */
+  public CompletableFuture<Void> call(
+      String caller, String op, String outcome, long bytes, Map<String, Object> details) {
+    Map<String, Object> body = new HashMap<>(details);
+    body.replaceAll((key, value) -> value instanceof String text ? cut(text) : value);
+    body.putAll(Map.of("caller", caller, "op", op, "outcome", outcome, "bytes", bytes));
+    usage.count(caller, op, outcome.equals(OK), bytes);
+    return record(LogEntry.of("call", body));
+  }
+
+  private static String cut(String text) {
+    return text.length() <= MAX_CHARS ? text : text.substring(0, MAX_CHARS) + "...";
+  }
+
+  /**
+   * Notes a refused call of somebody who is not authenticated, without waiting.
+   *
+   * @param op one of a fixed set of names, as is the code
+   */
+  public void stranger(InetAddress address, String op, String code) {
+    strangers.note(address, op, code).ifPresent(this::recordLater);
+  }
+
+  private void sumUpStrangers() {
+    strangers.sumUp().ifPresent(this::recordLater);
+  }
+
+  private void recordLater(LogEntry entry) {
+    var unused = record(entry);
+  }
+
+  public Usage.Report usage() {
+    return usage.report();
+  }
+
+  public Trail trail() {
+    long head = log.head().n();
+    return forwarder.map(one -> one.trail(head)).orElseGet(() -> new Trail(head, "", 0, ""));
+  }
+
+  /** Returns the lines of the latest entries, newest first and without seals. */
+  public List<String> tail(int count) throws IOException {
+    return segments.latest(count, log.head().n());
+  }
+
+  @Override
+  public void close() throws IOException {
+    timer.shutdown();
+    forwarder.ifPresent(Forwarder::close);
+    sumUpStrangers();
+    committer.close();
+  }
+}

@@ -1,0 +1,77 @@
+package io.countersign.service.internal.audit;
+
+import io.countersign.deploy.config.Endpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * A syslog collector.
+ *
+ * @param authorities the CAs of its certificate; if empty, those of the Java runtime
+ * @param identity the client certificate to show
+ */
+record Collector(
+    Endpoint address,
+    boolean tls,
+    List<X509Certificate> authorities,
+    Optional<KeyStore.PrivateKeyEntry> identity) {
+  static final int TIMEOUT_MILLIS = 30_000;
+
+  /** Connects a socket, and returns it or the TLS layer above it. */
+  Socket connect(Socket plain) throws IOException, GeneralSecurityException {
+    plain.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
+    plain.setSoTimeout(TIMEOUT_MILLIS);
+    plain.setKeepAlive(true);
+    if (!tls) {
+      return plain;
+    }
+    SSLSocket socket =
+        (SSLSocket)
+            context().getSocketFactory().createSocket(plain, address.host(), address.port(), true);
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    socket.setSSLParameters(parameters);
+    socket.startHandshake();
+    return socket;
+  }
+
+  private SSLContext context() throws IOException, GeneralSecurityException {
+    KeyStore anchors = emptyStore();
+    for (X509Certificate authority : authorities) {
+      anchors.setCertificateEntry("ca-" + anchors.size(), authority);
+    }
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(authorities.isEmpty() ? null : anchors);
+    KeyStore own = emptyStore();
+    if (identity.isPresent()) {
+      own.setEntry("client", identity.get(), new KeyStore.PasswordProtection(new char[0]));
+    }
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+    keys.init(own, new char[0]);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    return context;
+  }
+
+  private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    return store;
+  }
+
+  @Override
+  public String toString() {
+    return address.toString();
+  }
+}

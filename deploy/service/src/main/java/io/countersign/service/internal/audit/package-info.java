@@ -1,0 +1,14 @@
+/**
+ * The crypto service's audit trail, which is the node's hash-chained log.
+ *
+ * <ul>
+ *   <li>{@link Audit} writes entries with group commit. {@code Strangers} bounds those of callers
+ *       who are not authenticated, and {@link Usage} meters the others.
+ *   <li>{@code Forwarder} sends the log to a {@code Collector} as syslog messages. {@code Segments}
+ *       reads the log's files for it and for operators.
+ * </ul>
+ */
+@NullMarked
+package io.countersign.service.internal.audit;
+
+import org.jspecify.annotations.NullMarked;
