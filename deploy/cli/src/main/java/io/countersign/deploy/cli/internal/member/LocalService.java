@@ -9,6 +9,7 @@ import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.PartyKeys;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
@@ -69,7 +70,7 @@ public final class LocalService {
               Names.activeKeys(now).stream().filter(LocalPlan.MAIN::equals).toList());
       List<JoinRequest> requests =
           List.of(Handover.localRequest(now, options.home(), NODE, Role.SERVICE));
-      createUser(Newcomer.of(options.home(), NODE).path());
+      createUser();
       ServiceJoin join = new ServiceJoin(updater, service, requests, true);
       join.provideUnwrapKey(Optional.of(options.home()));
       Services.Domain domain = withPolicy(service.domain(now), updater);
@@ -95,17 +96,29 @@ public final class LocalService {
       PrivateFiles.create(policyFile(), text);
     }
     Attachments attachments = new Attachments(updater.session().access().coordinators());
-    return domain.withPolicy(attachments.put(Octets.of(text.getBytes(StandardCharsets.UTF_8))), 1);
+    Octets content = Octets.of(text.getBytes(StandardCharsets.UTF_8));
+    if (updater.ring().formatVersion() >= AccessPolicy.RECORD_VERSION) {
+      attachments.put(content);
+    } else {
+      // The coordinator takes attachments only from this record on. Should this command stop first,
+      // the service uploads its own copy.
+      updater.whenActive(() -> attachments.put(content));
+      PrivateFiles.replace(serviceFolder().resolve("policy.conf"), text);
+    }
+    return domain.withPolicy(content.sha256().hex(), 1);
   }
 
-  /** Puts the user into the directory of the node that is about to be installed. */
-  private void createUser(Path node) throws IOException {
+  /** Returns the service's own directory, in that of the node that is about to be installed. */
+  private Path serviceFolder() throws IOException {
+    return PrivateFiles.folder(Newcomer.of(options.home(), NODE).path().resolve("service"));
+  }
+
+  private void createUser() throws IOException {
     char[] password = PartyKeys.passphrase(new SecureRandom());
     try {
       Files.deleteIfExists(passwordFile());
       PartyKeys.secret(passwordFile(), password);
-      UserFile.put(
-          PrivateFiles.folder(node.resolve("service")).resolve("users"), USER, password, Set.of());
+      UserFile.put(serviceFolder().resolve("users"), USER, password, Set.of());
     } finally {
       Arrays.fill(password, '\0');
     }

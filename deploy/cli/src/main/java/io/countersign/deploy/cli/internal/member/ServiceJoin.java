@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.member;
 import io.countersign.deploy.cli.internal.admin.KeyDealing;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.protocol.ceremony.Outcome;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
@@ -53,6 +54,7 @@ final class ServiceJoin {
     String key = options.domain(ring).unwrapKey();
     List<String> unused = options.keys(ring); // A wrong --key is refused before any dealing.
     if (home.isPresent() && ring.key(key).isEmpty()) {
+      updater.requireVersion(AccessPolicy.RECORD_VERSION, "it adds a crypto service");
       dealing = Optional.of(KeyDealing.ofUnwrapKey(updater, home.get(), key));
       dealt = Optional.of(dealing.get().deal(transcript -> {}));
     } else {
