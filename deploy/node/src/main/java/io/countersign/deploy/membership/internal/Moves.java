@@ -67,6 +67,16 @@ public final class Moves {
           coordinator.scheduling(),
           coordinator.tokens());
     }
+    if (part instanceof NodeConfig.ServicePart service) {
+      return new NodeConfig.ServicePart(
+          service.folder(),
+          service.api(),
+          service.url(),
+          service.tls(),
+          service.database(),
+          service.guard().map(host),
+          service.blocks());
+    }
     return part;
   }
 

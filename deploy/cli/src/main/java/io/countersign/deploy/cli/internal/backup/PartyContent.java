@@ -95,12 +95,11 @@ final class PartyContent {
       content.addDevice(device);
     } else if (node.part() instanceof NodeConfig.CoordinatorPart coordinator) {
       content.add("coordinator.journal", "journal", coordinator.journal());
-      if (coordinator.database().isPresent()) {
-        content.add(
-            "coordinator.database.password-file",
-            "keys/database.password",
-            coordinator.database().get().passwordFile());
-      }
+      content.addDatabase("coordinator", coordinator.database());
+    } else if (node.part() instanceof NodeConfig.ServicePart service) {
+      content.add("service.folder", "service", service.folder());
+      content.addDatabase("service", service.database());
+      content.addTls("service", service.tls());
     } else if (node.part() instanceof NodeConfig.AgentsPart agents) {
       for (NodeConfig.CardFiles card : agents.cards()) {
         content.requireInside(card.card());
@@ -124,14 +123,28 @@ final class PartyContent {
   private void addConsole(NodeConfig.Console console) throws IOException {
     remove(console.folder());
     settings.put("console.folder", ConsoleFolder.NAME);
-    if (console.tls().isPresent()) {
-      NodeConfig.PemFiles tls = console.tls().get();
-      String key = "keys/console-key.pem";
-      add("console.key", key, tls.key());
+    addTls("console", console.tls());
+  }
+
+  private void addDatabase(String block, Optional<NodeConfig.DatabasePart> database)
+      throws IOException {
+    if (database.isPresent()) {
+      add(
+          block + ".database.password-file",
+          "keys/database.password",
+          database.get().passwordFile());
+    }
+  }
+
+  private void addTls(String block, Optional<NodeConfig.PemFiles> given) throws IOException {
+    if (given.isPresent()) {
+      NodeConfig.PemFiles tls = given.get();
+      String key = "keys/" + block + "-key.pem";
+      add(block + ".key", key, tls.key());
       if (tls.certificate().equals(tls.key())) {
-        settings.put("console.certificate", key);
+        settings.put(block + ".certificate", key);
       } else {
-        add("console.certificate", "keys/console-chain.pem", tls.certificate());
+        add(block + ".certificate", "keys/" + block + "-chain.pem", tls.certificate());
       }
     }
   }

@@ -50,12 +50,13 @@ final class RestoredSettings {
           .ifPresent(url -> outside.add("posts alarms to " + url));
     } else if (node.part() instanceof NodeConfig.CoordinatorPart coordinator) {
       requireInside(coordinator.journal());
-      if (coordinator.database().isPresent()) {
-        requireInside(coordinator.database().get().passwordFile());
-        outside.add(
-            "uses a database URL, whose options can load code and write files: "
-                + coordinator.database().get().url());
-      }
+      coordinator.database().map(this::database).ifPresent(outside::add);
+    } else if (node.part() instanceof NodeConfig.ServicePart service) {
+      requireInside(service.folder());
+      service.tls().ifPresent(tls -> requireInside(tls.certificate(), tls.key()));
+      service.database().map(this::database).ifPresent(outside::add);
+      outside.add(
+          "has logon, keys and audit settings, which can name servers, files and PKCS#11 libraries: read its node.conf before it starts");
     } else if (node.part() instanceof NodeConfig.AgentsPart agents) {
       agents.heldKeys().ifPresent(held -> requireInside(held.folder()));
       agents.console().ifPresent(console -> requireInside(console.folder()));
@@ -71,6 +72,11 @@ final class RestoredSettings {
     return outside.stream()
         .map(text -> Console.shown("By the backup's settings, " + party + " " + text))
         .toList();
+  }
+
+  private String database(NodeConfig.DatabasePart database) {
+    requireInside(database.passwordFile());
+    return "uses a database URL, whose options can load code and write files: " + database.url();
   }
 
   private void requireInside(Path... paths) {

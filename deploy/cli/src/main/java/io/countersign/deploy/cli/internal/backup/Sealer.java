@@ -198,8 +198,10 @@ final class Sealer {
           "%s is damaged (%s), so this backup could not be restored: keep the earlier one"
               .formatted(damage.file(), damage.reason()));
     }
-    if (node.part() instanceof NodeConfig.CoordinatorPart coordinator
-        && coordinator.database().isPresent()) {
+    if ((node.part() instanceof NodeConfig.CoordinatorPart coordinator
+            && coordinator.database().isPresent())
+        || (node.part() instanceof NodeConfig.ServicePart service
+            && service.database().isPresent())) {
       Console.say("the shared database of " + party.name() + " is not in this backup: use pg_dump");
     }
     return PartyContent.of(conf, node);
