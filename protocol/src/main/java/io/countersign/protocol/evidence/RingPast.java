@@ -46,9 +46,13 @@ record RingPast(
           apart.addAll(last.past.setApart());
         });
     heldKeys(now).forEach(held -> owners.putIfAbsent(held.key(), held.name()));
-    for (String key : now.keys.keySet()) {
+    for (Ring.KeySet set : now.keys.values()) {
+      String key = set.name();
       boolean isNew = before.filter(last -> last.keys.containsKey(key)).isEmpty();
-      if (isNew && !approvers(now, key).equals(approvers(now, RingRecord.SWA))) {
+      // A key that never signs could never give its consent.
+      if (isNew
+          && !set.record().unwraps()
+          && !approvers(now, key).equals(approvers(now, RingRecord.SWA))) {
         apart.add(key);
       }
     }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -106,6 +107,10 @@ final class ServiceRules {
     String name = node.name();
     require(ring.hasRole(name, Role.SERVICE), "the ring has no service " + name);
     Services.Domain domain = domain(ring.policy.services(), node.domain());
+    require(
+        ring.revokes(name) || !Objects.requireNonNull(ring.keys.get(domain.unwrapKey())).deleted(),
+        "without the key %s, the service %s could never open its data keys again: revoke the service first"
+            .formatted(domain.unwrapKey(), name));
     Optional<AccessPolicy.Requester> rights = ring.policy.requester(name);
     require(
         rights.isPresent(), "the service " + name + " needs a list of the keys that it may use");

@@ -40,6 +40,7 @@ final class Widening {
     widening.approvers(content -> CustodyEffects.approvers(content, key.name()));
     widening.delegations();
     widening.requesters();
+    widening.services();
     widening.quorums();
     widening.settings();
     widening.classes();
@@ -152,6 +153,31 @@ final class Widening {
               && after.record().parties().stream()
                   .noneMatch(is -> is.identity().equals(was.identity())),
           "a new identity key or right lets " + was.name() + " submit requests");
+    }
+  }
+
+  /**
+   * The policy of a domain says which callers reach the key through its services, and any service
+   * with the root key can issue their tokens.
+   */
+  private void services() {
+    Services was = before.policy().services();
+    Services is = after.policy().services();
+    List<RingRecord.PartyEntry> known = Roster.of(before).parties(Role.SERVICE);
+    for (RingRecord.PartyEntry user : Roster.of(after).requesters(key)) {
+      Services.Domain domain = is.domainOf(user.name()).orElse(null);
+      if (domain == null) {
+        continue;
+      }
+      noteIf(
+          was.domain(domain.name()).filter(old -> !old.equals(domain)).isPresent(),
+          "the services of %s get another policy".formatted(domain.name()));
+      for (RingRecord.PartyEntry other : Roster.of(after).parties(Role.SERVICE)) {
+        noteIf(
+            is.nodes().contains(new Services.Node(other.name(), domain.name()))
+                && known.stream().noneMatch(old -> old.identity().equals(other.identity())),
+            "%s gets the root key of %s".formatted(other.name(), domain.name()));
+      }
     }
   }
 

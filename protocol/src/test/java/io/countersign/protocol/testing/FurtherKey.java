@@ -14,6 +14,7 @@ import io.countersign.protocol.thresholdrsa.ImportedKey;
 import io.countersign.protocol.thresholdrsa.InsecureTestPrimes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SafePrimes;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.math.BigInteger;
 import java.security.SecureRandom;
@@ -34,13 +35,16 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
    * @param purpose as in {@link KeyRecord#PURPOSES}
    */
   public static FurtherKey of(Ring ring, String name, String purpose) {
+    return of(ring, name, purpose, InsecureTestPrimes.third());
+  }
+
+  /** Like {@link #of(Ring, String, String)}, with primes that no other key of the ring has. */
+  public static FurtherKey of(Ring ring, String name, String purpose, SafePrimes primes) {
     KeyRecord like = ring.key(TestRing.MAIN).orElseThrow().record();
     Dealing dealing =
         new Dealer(Engines.best(), new SecureRandom())
             .deal(
-                InsecureTestPrimes.third(),
-                new Threshold(like.threshold(), like.devices().size()),
-                Set.of(Family.ADD));
+                primes, new Threshold(like.threshold(), like.devices().size()), Set.of(Family.ADD));
     return of(like, name, purpose, dealing, Family.ADD);
   }
 

@@ -44,6 +44,11 @@ public final class InsecureTestPrimes {
     return SafePrimes.of(first().p(), second().q());
   }
 
+  /** A fourth, from the two primes that the third leaves. */
+  public static SafePrimes fourth() {
+    return SafePrimes.of(first().q(), second().p());
+  }
+
   /** A 512-bit modulus, which nodes reject, for tests that do a lot of arithmetic. */
   public static SafePrimes small() {
     return SafePrimes.of(

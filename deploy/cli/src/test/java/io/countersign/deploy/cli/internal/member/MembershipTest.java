@@ -19,10 +19,12 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.guard.SatelliteBook;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
@@ -205,6 +207,43 @@ class MembershipTest {
         .isEqualTo(new Endpoint("b.example", 9));
     assertThat(Moves.port(ring, "bots", new Endpoint("proxy.example", 9)).host())
         .isEqualTo("proxy.example");
+  }
+
+  @Test
+  void aServiceIsInstalledWithItsDomainAndItsCoordinators() throws IOException {
+    JoinRequest request = newcomer("crypto", Role.SERVICE, "a.example:7000", "a.example:7001");
+    ServiceOptions options =
+        CommandLine.populateCommand(new ServiceOptions(), "--test", "--key", "main");
+    assertThatThrownBy(() -> options.requireUnwrapKey(ring))
+        .hasMessageContainingAll("unwrap-test", "admin add-key");
+    List<String> approvers = List.copyOf(ring.record().cards().keySet());
+    RingChange change =
+        FurtherKey.of(ring, "unwrap-test", "unwrap")
+            .addedTo(MADE, ring, approvers, MADE.identity(TestRing.REQUESTER))
+            .put(request.party());
+    options.addTo(change, ring, "crypto", true);
+    sign(change);
+
+    install("--fingerprint", ring.genesis().hex());
+
+    assertThat(ring.services().domainOf("crypto"))
+        .contains(new Services.Domain("test", true, "unwrap-test", "", 0));
+    assertThat(ring.policy().requester("crypto").orElseThrow().keys())
+        .containsExactly("main", "unwrap-test");
+    assertThat(NodeConfigReader.read(folder().node("crypto").config()).part())
+        .isInstanceOfSatisfying(
+            NodeConfig.ServicePart.class,
+            part -> {
+              assertThat(part.api())
+                  .extracting(one -> one.api().toString())
+                  .containsExactly("127.0.0.1:8443");
+              assertThat(part.guard()).as("a ring without heartbeat sources").isEmpty();
+            });
+    install("--api", TestRing.COORDINATOR + "=b.example:9443");
+    assertThat(folder().node("crypto").config())
+        .content()
+        .contains("b.example")
+        .doesNotContain("8443");
   }
 
   @Test
