@@ -1,0 +1,108 @@
+package io.countersign.service.internal.node;
+
+import io.countersign.client.ClientException;
+import io.countersign.client.RequestStatus;
+import io.countersign.client.SigningOptions;
+import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.Unwrapping;
+import io.countersign.protocol.log.LogEntry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Has the ring unwrap the root key, and opens the service's keys with it.
+ *
+ * @param silence gives the reason why the service must stay sealed for now, if any
+ * @param opener must copy the root key
+ */
+record Unsealer(
+    RootKeys roots,
+    RingAccess access,
+    Supplier<Optional<String>> silence,
+    Function<byte[], Unsealed> opener,
+    Consumer<LogEntry> log) {
+  private static final Duration POLL = Duration.ofSeconds(3);
+  private static final long PAUSE_MILLIS = 250;
+
+  /** Blocks until the attempt has ended, which can take as long as the approvers do. */
+  void run(Stages<Unsealed>.Attempt attempt) {
+    try {
+      access.refresh();
+      RootKeys.Capsule capsule = roots.own();
+      try (Unwrapping unwrapping =
+          new Unwrapping(access, capsule.secret(), SigningOptions.DEFAULT.validity())) {
+        if (await(attempt, unwrapping)) {
+          open(attempt, capsule, unwrapping);
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      attempt.fails(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      attempt.fails("the node is ending");
+    }
+  }
+
+  /** Returns true once the root key is unwrapped. */
+  private boolean await(Stages<Unsealed>.Attempt attempt, Unwrapping unwrapping)
+      throws IOException, InterruptedException {
+    // Approvers are not asked for a service that would seal itself at once.
+    for (Optional<String> why = silence.get(); why.isPresent(); why = silence.get()) {
+      if (!attempt.isCurrent()) {
+        return false;
+      }
+      attempt.waits("", why.get());
+      Thread.sleep(PAUSE_MILLIS);
+    }
+    log.accept(LogEntry.of("unseal-requested", unwrapping.id(), Map.of()));
+    for (Duration wait = Duration.ZERO; attempt.isCurrent(); wait = POLL) {
+      try {
+        RequestStatus status = unwrapping.await(wait);
+        if (status.hasEnded()) {
+          if (!status.state().equals("completed")) {
+            attempt.fails(
+                "request %s is %s: %s".formatted(status.id(), status.state(), status.reason()));
+          }
+          return attempt.isCurrent();
+        }
+        attempt.waits(status.id(), status.missing().isEmpty() ? status.state() : status.missing());
+      } catch (ClientException e) {
+        if (!e.transientFailure()) {
+          throw e;
+        }
+        attempt.waits(unwrapping.id(), String.valueOf(e.getMessage()));
+      }
+      Thread.sleep(PAUSE_MILLIS);
+    }
+    unwrapping.cancel();
+    return false;
+  }
+
+  private void open(Stages<Unsealed>.Attempt attempt, RootKeys.Capsule capsule, Unwrapping done)
+      throws IOException {
+    byte[] root = done.secret().orElseThrow();
+    try {
+      Optional<String> why = silence.get();
+      if (why.isPresent()) {
+        attempt.fails(why.get());
+        return;
+      }
+      roots.accept(capsule, root);
+      log.accept(
+          LogEntry.of(
+              "service-unsealed",
+              done.id(),
+              Map.of("fingerprint", capsule.fingerprint(), "culprits", done.culprits())));
+      attempt.succeeds(opener.apply(root));
+    } finally {
+      Arrays.fill(root, (byte) 0);
+    }
+  }
+}
