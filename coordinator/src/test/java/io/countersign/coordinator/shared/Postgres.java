@@ -1,158 +1,31 @@
 package io.countersign.coordinator.shared;
 
-import io.countersign.protocol.engine.Ci;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.countersign.protocol.testing.PostgresServer;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
-/** A temporary PostgreSQL server on loopback, run from the locally installed binaries. */
+/** A temporary PostgreSQL server for coordinators. */
 public final class Postgres implements AutoCloseable {
-  private static final Path INSTALLED = Path.of("/usr/lib/postgresql");
-  private static final String USER = "postgres";
+  private final PostgresServer server = PostgresServer.start();
 
-  private final Path binaries;
-  private final Path folder;
-  private final int port;
-
-  private Postgres(Path binaries, Path folder, int port) {
-    this.binaries = binaries;
-    this.folder = folder;
-    this.port = port;
-  }
+  private Postgres() {}
 
   /** Starts the server. If PostgreSQL is not installed, skips the test, except in CI. */
   public static Postgres start() {
-    Optional<Path> binaries = binaries();
-    Ci.require(
-        binaries.isPresent(), "PostgreSQL is not installed (Debian: apt-get install postgresql)");
-    try {
-      Path folder = Files.createTempDirectory("countersign-postgres");
-      if (isRoot()) {
-        run(List.of("chown", USER, folder.toString()));
-      }
-      Postgres made = new Postgres(binaries.orElseThrow(), folder, freePort());
-      made.tool("initdb", "-D", made.data(), "-U", USER, "-A", "trust", "-E", "UTF8", "--locale=C");
-      made.createCertificate();
-      String options = "-p %d -k %s -c fsync=off -c ssl=on".formatted(made.port, folder);
-      made.tool("pg_ctl", "-D", made.data(), "-l", folder + "/log", "-w", "-o", options, "start");
-      return made;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private void createCertificate() {
-    asOwner(
-        "openssl",
-        "req",
-        "-x509",
-        "-newkey",
-        "ec",
-        "-pkeyopt",
-        "ec_paramgen_curve:P-256",
-        "-nodes",
-        "-subj",
-        "/CN=postgres",
-        "-addext",
-        "subjectAltName=IP:127.0.0.1",
-        "-keyout",
-        data() + "/server.key",
-        "-out",
-        certificate().toString());
+    return new Postgres();
   }
 
   /** The server's self-signed certificate, for 127.0.0.1. */
   public Path certificate() {
-    return Path.of(data(), "server.crt");
-  }
-
-  private static Optional<Path> binaries() {
-    if (!Files.isDirectory(INSTALLED)) {
-      return Optional.empty();
-    }
-    try (Stream<Path> versions = Files.list(INSTALLED)) {
-      return versions
-          .map(version -> version.resolve("bin"))
-          .filter(bin -> Files.isExecutable(bin.resolve("initdb")))
-          .max(Comparator.naturalOrder());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
+    return server.certificate();
   }
 
   /** Creates a database and returns a coordinator's settings for it. */
   public Database database() {
-    String name = "test_" + UUID.randomUUID().toString().replace('-', '_');
-    tool("createdb", "-h", "127.0.0.1", "-p", "" + port, "-U", USER, name);
-    return new Database("jdbc:postgresql://127.0.0.1:" + port + "/" + name, USER, "", "first");
-  }
-
-  private String data() {
-    return folder.resolve("data").toString();
-  }
-
-  private void tool(String name, String... arguments) {
-    asOwner(binaries.resolve(name).toString(), arguments);
-  }
-
-  private static void asOwner(String program, String... arguments) {
-    List<String> command = new ArrayList<>();
-    if (isRoot()) {
-      command.addAll(List.of("runuser", "-u", USER, "--")); // It refuses to run as root.
-    }
-    command.add(program);
-    command.addAll(List.of(arguments));
-    run(command);
-  }
-
-  private static boolean isRoot() {
-    return "root".equals(System.getProperty("user.name"));
-  }
-
-  private static void run(List<String> command) {
-    try {
-      Path output = Files.createTempFile("countersign", ".out");
-      Process process =
-          new ProcessBuilder(command)
-              .directory(Path.of("/").toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
-      boolean ended = process.waitFor(60, TimeUnit.SECONDS);
-      String said = Files.readString(output, StandardCharsets.UTF_8);
-      Files.delete(output);
-      if (!ended || process.exitValue() != 0) {
-        process.destroyForcibly();
-        throw new IllegalStateException(command + ": " + said);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    return new Database(server.createDatabase(), PostgresServer.USER, "", "first");
   }
 
   @Override
   public void close() {
-    tool("pg_ctl", "-D", data(), "-m", "immediate", "-w", "stop");
-    run(List.of("rm", "-rf", folder.toString()));
+    server.close();
   }
 }

@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the rows of labels, and refuses a row that has lost what it once held. */
 final class Histories {
   private static final int ATTEMPTS = 100;
 
-  private record Seen(long rowVersion, History history, Instant at) {}
+  /** A history with the time of its reading, and its stored row if that was read. */
+  private record Seen(long rowVersion, History history, Instant at, Storage.@Nullable Row row) {}
 
   private final SealedRows rows;
   private final Clock clock;
@@ -40,18 +42,19 @@ final class Histories {
   }
 
   Set<String> labels() {
-    return rows.versions().keySet();
+    return rows.stored().keySet();
   }
 
   /** Confirms the unchanged rows that this server has read, and returns the labels of the rest. */
   List<String> changed() {
     Map<String, Seen> before = Map.copyOf(seen);
-    Map<String, Long> stored = rows.versions();
+    Map<String, Storage.Row> stored = rows.stored();
     List<String> changed = new ArrayList<>();
     before.forEach(
         (label, last) -> {
-          if (stored.getOrDefault(label, 0L) == last.rowVersion()) {
-            remember(label, new Seen(last.rowVersion(), last.history(), clock.instant()));
+          if (last.row() != null && last.row().equals(stored.get(label))) {
+            remember(
+                label, new Seen(last.rowVersion(), last.history(), clock.instant(), last.row()));
           } else {
             changed.add(label);
           }
@@ -68,7 +71,7 @@ final class Histories {
         return after;
       }
       if (rows.put(label, before.rowVersion(), Json.write(after))) {
-        remember(label, new Seen(before.rowVersion() + 1, after, clock.instant()));
+        remember(label, new Seen(before.rowVersion() + 1, after, clock.instant(), null));
         return after;
       }
     }
@@ -79,12 +82,12 @@ final class Histories {
     Seen last = seen.get(label);
     Instant now = clock.instant();
     Seen found =
-        rows.get(label)
-            .map(row -> new Seen(row.version(), parse(row), now))
-            .orElse(new Seen(0, History.EMPTY, now));
+        rows.stored(label)
+            .map(row -> new Seen(row.version(), parse(rows.open(label, row)), now, row))
+            .orElse(new Seen(0, History.EMPTY, now, null));
     if (last != null && !continues(found, last)) {
       // Stops the use of the remembered history: the store may have lost its current key.
-      seen.put(label, new Seen(last.rowVersion(), last.history(), Instant.EPOCH));
+      seen.put(label, new Seen(last.rowVersion(), last.history(), Instant.EPOCH, null));
       throw KeyException.damaged("the row of label " + label + " was deleted or rolled back");
     }
     if (found.rowVersion() > 0) {

@@ -36,7 +36,7 @@ final class SealedRows implements Storage {
 
   @Override
   public Optional<Row> get(String name) {
-    return storage.get(prefix + name).map(row -> open(name, row));
+    return stored(name).map(row -> open(name, row));
   }
 
   @Override
@@ -46,13 +46,15 @@ final class SealedRows implements Storage {
         .toList();
   }
 
-  /** Returns the version of each row by name, without authenticating them. */
-  Map<String, Long> versions() {
-    Map<String, Long> versions = new TreeMap<>();
-    for (Row row : storage.list(prefix)) {
-      versions.put(row.name().substring(prefix.length()), row.version());
-    }
-    return versions;
+  Optional<Row> stored(String name) {
+    return storage.get(prefix + name);
+  }
+
+  /** Returns the rows by name as they are stored, without authenticating them. */
+  Map<String, Row> stored() {
+    Map<String, Row> stored = new TreeMap<>();
+    storage.list(prefix).forEach(row -> stored.put(row.name().substring(prefix.length()), row));
+    return stored;
   }
 
   @Override
@@ -68,7 +70,7 @@ final class SealedRows implements Storage {
     return storage.put(prefix + name, expected, row.put(FORMAT).put(salt).put(sealed).array());
   }
 
-  private Row open(String name, Row row) {
+  Row open(String name, Row row) {
     byte[] bytes = row.value().toByteArray();
     String subject = "row " + Printable.of(prefix + name);
     if (bytes.length <= SALT) {
