@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -111,6 +112,26 @@ class ConsoleApiTest {
     assertThat(timeline.findValuesAsText("what")).containsExactly("accepted", "refused", "failed");
     assertThat(timeline.at("/1/who").asText()).isEqualTo("cy");
     assertThat(timeline.at("/1/detail").asText()).isEqualTo("wrong tag");
+  }
+
+  @Test
+  void aCardReadsWhatARequesterAttached() throws Exception {
+    Octets text = Octets.of(new byte[AttachmentRoutes.MAX_BYTES]);
+    String target = "/v1/attachments/" + text.sha256().hex();
+    assertThat(call("ada", target, "").status()).isEqualTo(404);
+
+    json(attach(text));
+
+    assertThat(ok(call("ada", target, "")).get("content").binaryValue())
+        .isEqualTo(text.toByteArray());
+    assertThat(call("ada", "/v1/attachments", "text").status()).isEqualTo(404);
+    assertThat(attach(Octets.of(new byte[text.length() + 1])).statusCode()).isEqualTo(413);
+    json(attach(text));
+  }
+
+  private static HttpResponse<String> attach(Octets content) throws Exception {
+    return api.send(
+        "/v1/attachments", new String(Json.write(Map.of("content", content)), UTF_8), "");
   }
 
   @Test

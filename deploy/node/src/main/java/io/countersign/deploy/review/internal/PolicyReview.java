@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -41,14 +42,19 @@ public final class PolicyReview {
   }
 
   /**
-   * @param review the review of the content, which says whether that is a valid record
+   * @param review the review of the content, which says whether that is a valid record or consent
    */
   public static PolicyReview of(Ring ring, Review review, Octets content) {
-    return review.kind().equals("record")
-        ? between(
-            ring.services(),
-            AdminDocument.proposedConfiguration(content.toByteArray(), ring).policy().services())
-        : new PolicyReview();
+    Services now = ring.services();
+    return between(
+        now,
+        switch (review.kind()) {
+          case "record" ->
+              AdminDocument.proposedConfiguration(content.toByteArray(), ring).policy().services();
+          case "consent" ->
+              OwnerConsent.read(content.toByteArray(), ring).configuration().policy().services();
+          default -> now;
+        });
   }
 
   /** Returns the SHA-256, in hex, of each text that is to be compared. */
