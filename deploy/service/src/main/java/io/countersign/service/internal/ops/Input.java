@@ -1,0 +1,18 @@
+package io.countersign.service.internal.ops;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The arguments of a call. The arrays are not copied.
+ *
+ * @param signature a detached JWS, or a raw signature or MAC; null if {@code data} is a whole JWS
+ * @param size the number of random bytes wanted
+ * @param patience the time to wait for a signature of the ring
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared, and too large to copy.
+public record Input(byte[] data, byte @Nullable [] signature, int size, Duration patience) {
+  public static Input of(byte[] data) {
+    return new Input(data, null, 0, Duration.ZERO);
+  }
+}

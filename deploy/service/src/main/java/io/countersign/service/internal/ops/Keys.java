@@ -1,0 +1,86 @@
+package io.countersign.service.internal.ops;
+
+import io.countersign.service.internal.keys.KeyHandle;
+import io.countersign.service.internal.keys.KeyInfo;
+import io.countersign.service.internal.keys.KeyServer;
+import io.countersign.service.internal.policy.Caller;
+import io.countersign.service.internal.policy.Label;
+import io.countersign.service.internal.policy.Mechanism;
+import io.countersign.service.internal.policy.Policy;
+import java.security.PublicKey;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds a call's keys. No key is fetched for a label or mechanism that its rule does not accept.
+ */
+final class Keys {
+  private static final List<KeyInfo.State> TRIAL_ORDER =
+      List.of(KeyInfo.State.CURRENT, KeyInfo.State.NEW, KeyInfo.State.OLD);
+
+  /** A key, and the only mechanism that it serves. */
+  record Version(KeyHandle handle, Mechanism mechanism) {
+    static Version of(KeyHandle handle) {
+      return new Version(handle, Mechanism.named(handle.mechanism()).orElseThrow());
+    }
+
+    String uid() {
+      return handle.uid();
+    }
+
+    PublicKey publicKey() {
+      return handle.publicKey().orElseThrow();
+    }
+  }
+
+  private final KeyServer server;
+
+  Keys(KeyServer server) {
+    this.server = server;
+  }
+
+  /** Returns the key for the call's output. */
+  Version current(Call call) {
+    Version key =
+        Version.of(
+            server.current(
+                KeyLabels.of(call.policy(), call.outgoing().label()), call.caller().name()));
+    call.used(key.uid(), key.mechanism());
+    return key;
+  }
+
+  /** Returns the key that incoming data names. */
+  Version named(Call call, Header header) {
+    header.requireFor(call);
+    Optional<String> name = KeyInfo.labelOf(header.kid());
+    Label label =
+        call.incoming().labels().stream()
+            .filter(one -> name.equals(Optional.of(one.name())) && one.accepts(header.mechanism()))
+            .findFirst()
+            .orElseThrow(() -> new Rejected("the rule does not accept the label or mechanism"));
+    KeyHandle handle =
+        server
+            .find(KeyLabels.of(call.policy(), label), header.kid(), call.caller().name())
+            .orElseThrow(() -> new Rejected("the label has no such key"));
+    if (!handle.mechanism().equals(header.mechanism().toString())) {
+      throw new Rejected("the key has another mechanism");
+    }
+    call.used(handle.uid(), header.mechanism());
+    return new Version(handle, header.mechanism());
+  }
+
+  /** Returns the keys to try on unmanaged data. */
+  List<Version> candidates(Call call) {
+    return accepted(call.policy(), call.caller(), call.incoming().label());
+  }
+
+  /** Returns the versions whose mechanism the label accepts: current, new, then old. */
+  List<Version> accepted(Policy policy, Caller caller, Label label) {
+    return server.all(KeyLabels.of(policy, label), caller.name()).stream()
+        .filter(key -> Mechanism.named(key.mechanism()).filter(label::accepts).isPresent())
+        .sorted(Comparator.comparingInt(key -> TRIAL_ORDER.indexOf(key.info().state())))
+        .map(Version::of)
+        .toList();
+  }
+}

@@ -1,0 +1,215 @@
+package io.countersign.service.internal.ops;
+
+import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.keys.KeyException;
+import io.countersign.service.internal.keys.KeyServer;
+import io.countersign.service.internal.policy.Caller;
+import io.countersign.service.internal.policy.DataType;
+import io.countersign.service.internal.policy.Operation;
+import io.countersign.service.internal.policy.Policy;
+import io.countersign.service.internal.storage.StorageException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.security.GeneralSecurityException;
+import java.security.ProviderException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Performs calls under a policy. Thread-safe. Every failure is a {@link ServiceException}, and all
+ * failed decryptions are the same one.
+ */
+public final class Operations {
+  private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
+  private static final byte[] DETACHED = {};
+
+  private interface Step<T> {
+    T run() throws GeneralSecurityException, IOException;
+  }
+
+  private final Encryption encryption;
+  private final Signing signing;
+  private final RingSignatures ring;
+
+  public Operations(KeyServer server, RingSignatures ring) {
+    Keys keys = new Keys(server);
+    this.encryption = new Encryption(keys, new RawEncryption(new NonceBudget(server.rows("ops"))));
+    this.signing = new Signing(keys, ring);
+    this.ring = ring;
+  }
+
+  /** Performs a call on data in memory. A managed signature or MAC holds the data. */
+  public Result perform(Call call, Input input) {
+    return inMemory(() -> checked(call, input.signature(), () -> whole(call, input)));
+  }
+
+  private Result whole(Call call, Input input) throws GeneralSecurityException, IOException {
+    byte[] data = input.data();
+    byte[] signature = input.signature();
+    return switch (call.sentence().op()) {
+      case ENCRYPT -> encrypted(call, Clear.of(call.type(), data));
+      case TRANSLATE ->
+          encrypted(call, encryption.decrypt(call, data, InputStream.nullInputStream()));
+      case DECRYPT -> {
+        Clear clear = encryption.decrypt(call, data, InputStream.nullInputStream());
+        yield new Result.Data(bytes(clear), false);
+      }
+      case SIGN, MAC ->
+          signing.sign(call, Clear.of(call.type(), limited(data)), data, input.patience());
+      case VERIFY, VERIFY_MAC ->
+          signature == null
+              ? new Result.Verdict(true, signing.verify(call, data))
+              : verified(call, Clear.of(call.type(), data), signature);
+      case RANDOM -> random(call.type(), input.size());
+    };
+  }
+
+  private Result encrypted(Call call, Clear clear) throws GeneralSecurityException {
+    return new Result.Data(encryption.encrypt(call, bytes(clear)), call.outgoing().managed());
+  }
+
+  private static byte[] bytes(Clear clear) {
+    if (!clear.isWhole()) {
+      throw needsStream();
+    }
+    return limited(clear.bytes());
+  }
+
+  private static byte[] limited(byte[] data) {
+    if (data.length > Clear.IN_MEMORY) {
+      throw needsStream();
+    }
+    return data;
+  }
+
+  private static ServiceException needsStream() {
+    return ServiceException.tooLarge(
+        "the data has more than 1 MiB: send it as application/octet-stream");
+  }
+
+  private Result verified(Call call, Clear clear, byte[] signature)
+      throws GeneralSecurityException, IOException {
+    signing.verify(call, clear, signature);
+    return new Result.Verdict(true, null);
+  }
+
+  private static Result random(DataType type, int size) {
+    if (size < 1 || size > Clear.IN_MEMORY) {
+      throw ServiceException.badRequest(
+          "random needs a size: ask for 1 to " + Clear.IN_MEMORY + " bytes");
+    }
+    type.checkSize(size);
+    return new Result.Data(Envelope.random(size), false);
+  }
+
+  /**
+   * Performs a call on data of any size, in bounded memory. Encryption, decryption and translation
+   * write to {@code out}, which must be discarded after an exception. A managed signature or MAC is
+   * detached.
+   *
+   * @param signature as in {@link Input}
+   * @throws IOException if one of the streams fails
+   */
+  public Result stream(
+      Call call, InputStream in, OutputStream out, byte @Nullable [] signature, Duration patience)
+      throws IOException {
+    return checked(
+        call,
+        signature,
+        () ->
+            switch (call.sentence().op()) {
+              case ENCRYPT -> written(call, Clear.read(call.type(), in), out);
+              case DECRYPT, TRANSLATE ->
+                  written(call, encryption.decrypt(call, start(in), in), out);
+              case SIGN, MAC -> signing.sign(call, Clear.read(call.type(), in), DETACHED, patience);
+              case VERIFY, VERIFY_MAC ->
+                  signature == null
+                      ? new Result.Verdict(true, signing.verify(call, start(in)))
+                      : verified(call, Clear.read(call.type(), in), signature);
+              case RANDOM ->
+                  throw ServiceException.badRequest("random takes no data: send JSON with a size");
+            });
+  }
+
+  private static byte[] start(InputStream in) throws IOException {
+    return in.readNBytes(Encryption.MAX_COMPACT + 1);
+  }
+
+  private Result written(Call call, Clear clear, OutputStream out)
+      throws GeneralSecurityException, IOException {
+    if (call.sentence().op() == Operation.DECRYPT) {
+      clear.copyTo(out);
+    } else {
+      encryption.encrypt(call, clear, out);
+    }
+    return new Result.Written();
+  }
+
+  /** Returns the state or the signature of a request that this caller made. Blocks. */
+  public Result poll(Policy policy, Caller caller, String id, Duration patience) {
+    return inMemory(() -> ring.poll(policy, caller, id, patience));
+  }
+
+  /** Returns the JWK set of the public keys with which a caller may sign or verify. */
+  public String jwks(Policy policy, Caller caller) {
+    return inMemory(() -> signing.jwks(policy, caller));
+  }
+
+  private static Result checked(Call call, byte @Nullable [] signature, Step<Result> step)
+      throws IOException {
+    call.decision();
+    Operation op = call.sentence().op();
+    boolean verifies = op == Operation.VERIFY || op == Operation.VERIFY_MAC;
+    if (signature != null && !verifies) {
+      throw ServiceException.badRequest(op + " takes no signature: leave it out");
+    }
+    try {
+      return translated(step);
+    } catch (Rejected reason) {
+      call.rejected(reason);
+      if (verifies) {
+        return new Result.Verdict(false, null);
+      }
+      throw new ServiceException(
+          422,
+          "decryption-failed",
+          "the data cannot be decrypted: check that it is whole and unchanged, and that from, to"
+              + " and type are those of its encryption");
+    }
+  }
+
+  private static <T> T inMemory(Step<T> step) {
+    try {
+      return translated(step);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static <T> T translated(Step<T> step) throws IOException {
+    try {
+      return step.run();
+    } catch (KeyException e) {
+      String detail = String.valueOf(e.getMessage());
+      throw switch (e.kind()) {
+        case UNAVAILABLE -> new ServiceException(503, "unavailable", detail);
+        case DAMAGED -> new ServiceException(500, "damaged", detail);
+        case REFUSED -> ServiceException.denied(detail);
+      };
+    } catch (StorageException e) {
+      throw unavailable("the key store", e);
+    } catch (GeneralSecurityException | ProviderException e) {
+      throw unavailable("an engine", e);
+    }
+  }
+
+  private static ServiceException unavailable(String part, Exception cause) {
+    LOG.warn("{} failed: {}", part, cause.toString());
+    return new ServiceException(
+        503, "unavailable", part + " failed: repeat the call, or see the service's log");
+  }
+}
