@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 public final class StagedFile implements AutoCloseable {
   private final Path target;
   private final Path temporary;
+  private boolean secret;
 
   private StagedFile(Path target, Path temporary) {
     this.target = target;
@@ -30,6 +31,11 @@ public final class StagedFile implements AutoCloseable {
   /** Returns the file to write to. */
   public Path path() {
     return temporary;
+  }
+
+  /** Leaves the published file readable only by its owner. */
+  public void keepPrivate() {
+    secret = true;
   }
 
   /** Publishes the file, and fails if the target exists. */
@@ -50,7 +56,7 @@ public final class StagedFile implements AutoCloseable {
     try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
-    if (Files.getFileStore(temporary).supportsFileAttributeView("posix")) {
+    if (!secret && Files.getFileStore(temporary).supportsFileAttributeView("posix")) {
       Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
     }
   }
