@@ -6,6 +6,7 @@ import io.countersign.deploy.cli.internal.audit.AuditCommands;
 import io.countersign.deploy.cli.internal.backup.BackupCommand;
 import io.countersign.deploy.cli.internal.backup.RestoreCommand;
 import io.countersign.deploy.cli.internal.ca.CaCommands;
+import io.countersign.deploy.cli.internal.call.DoCommand;
 import io.countersign.deploy.cli.internal.card.CardCommands;
 import io.countersign.deploy.cli.internal.ceremony.CeremonyCommands;
 import io.countersign.deploy.cli.internal.ceremony.JoinCommand;
@@ -88,6 +89,7 @@ public final class CountersignCommand implements Runnable {
                   CancelCommand.class,
                   WatchCommand.class,
                   VerifyCommand.class,
+                  DoCommand.class,
                   GrantCommand.class,
                   CombineCommand.class,
                   CaCommands.class,

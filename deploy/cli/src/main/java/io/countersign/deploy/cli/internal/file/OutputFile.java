@@ -277,9 +277,25 @@ public final class OutputFile {
 
   /** Writes a public result of any size. Nothing appears unless the producer succeeds. */
   public void writeStaged(Producer producer) throws IOException, InterruptedException {
+    writeStaged(producer, /* secret= */ false);
+  }
+
+  /** As {@link #writeStaged(Producer)}, for a result that only its owner may read. */
+  public void writeStagedPrivately(Producer producer) throws IOException, InterruptedException {
+    writeStaged(producer, /* secret= */ true);
+  }
+
+  private void writeStaged(Producer producer, boolean secret)
+      throws IOException, InterruptedException {
     if (isFile()) {
       try (StagedFile staged = StagedFile.beside(path)) {
         producer.writeTo(staged.path());
+        if (secret) {
+          if (!isForced() && Files.exists(path) && Files.mismatch(path, staged.path()) < 0) {
+            return;
+          }
+          staged.keepPrivate();
+        }
         requireReplaceable(content -> false);
         staged.replace();
       }

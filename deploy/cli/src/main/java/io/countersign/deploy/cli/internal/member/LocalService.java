@@ -116,15 +116,16 @@ public final class LocalService {
   private void createUser() throws IOException {
     char[] password = PartyKeys.passphrase(new SecureRandom());
     try {
-      Files.deleteIfExists(passwordFile());
-      PartyKeys.secret(passwordFile(), password);
+      Files.deleteIfExists(passwordFile(folder));
+      PartyKeys.secret(passwordFile(folder), password);
       UserFile.put(serviceFolder().resolve("users"), USER, password, Set.of());
     } finally {
       Arrays.fill(password, '\0');
     }
   }
 
-  private Path passwordFile() {
+  /** Returns the file with the password of the example policy's user. */
+  public static Path passwordFile(RingFolder folder) {
     return folder.clientConfig().resolveSibling("service.password");
   }
 
@@ -153,7 +154,8 @@ public final class LocalService {
     return List.of(
         "the service's policy is an EXAMPLE: edit %s, then run 'countersign admin policy' on it"
             .formatted(policyFile()),
-        "its user is %s, with the password in %s".formatted(ExamplePolicy.USER, passwordFile()),
+        "its user is %s, with the password in %s"
+            .formatted(ExamplePolicy.USER, passwordFile(folder)),
         "Try it:",
         "  " + String.join(" ", call));
   }

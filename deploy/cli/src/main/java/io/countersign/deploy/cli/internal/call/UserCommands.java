@@ -1,0 +1,194 @@
+package io.countersign.deploy.cli.internal.call;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.service.internal.logon.LogonConfig;
+import io.countersign.service.internal.logon.UserFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign service user}. */
+@Command(
+    name = "user",
+    description = {
+      "Manage the local users of a service on this machine.",
+      "Each node has its own user file. A change counts from the next logon. Only the policy gives a"
+          + " user any right."
+    },
+    subcommands = {UserCommands.Add.class, UserCommands.Remove.class, UserCommands.Listing.class},
+    mixinStandardHelpOptions = true)
+public final class UserCommands {
+  private static final String PREFIX = "local:";
+  private static final String EXITS = "Exit codes: 0 done; 1 local error.";
+
+  /** The options that find the user file. */
+  static final class Place {
+    @Mixin RingOptions ring = new RingOptions();
+
+    @Option(
+        names = "--config",
+        paramLabel = "FILE",
+        description = "The service's node.conf (default: that of the ring's only service here).")
+    private @Nullable Path config;
+
+    Path usersFile() {
+      List<Path> configs =
+          config == null ? ServiceNodes.configs(ring.folder(), "--config FILE") : List.of(config);
+      if (configs.size() > 1) {
+        throw new CommandFailure(ExitCode.LOCAL, "choose a service with --config: " + configs);
+      }
+      return ServiceNodes.part(NodeConfigReader.read(configs.get(0)))
+          .block("logon", LogonConfig::read)
+          .usersFile()
+          .orElseThrow(
+              () ->
+                  new CommandFailure(
+                      ExitCode.LOCAL,
+                      "this service has no local users: set service.logon.local.users-file in "
+                          + configs.get(0)));
+    }
+
+    int report(String name, String result, String more) {
+      if (ring.json()) {
+        Console.json(Map.of("name", PREFIX + name, "result", result));
+      } else {
+        Console.print(result + " " + PREFIX + name + more);
+      }
+      return ExitCode.DONE.code();
+    }
+  }
+
+  private static String bare(String name) {
+    return name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : name;
+  }
+
+  @Command(
+      name = "add",
+      description = {
+        "Add a local user, or replace their password and groups.",
+        "Example: countersign service user add billing --password-file billing.password",
+        EXITS
+      },
+      mixinStandardHelpOptions = true)
+  static final class Add implements Callable<Integer> {
+    @Mixin private Place place = new Place();
+
+    @Parameters(paramLabel = "NAME", description = "The user, who logs on as local:NAME.")
+    private String name = "";
+
+    @Option(
+        names = "--group",
+        paramLabel = "NAME",
+        split = ",",
+        description = "A group, which a policy names as group:local:NAME.")
+    private List<String> groups = new ArrayList<>();
+
+    @Option(
+        names = "--password-file",
+        paramLabel = "FILE",
+        description = "File with the password, of at least 12 characters (default: ask).")
+    private @Nullable Path passwordFile;
+
+    @Option(names = "--force", description = "Replace a user who exists.")
+    private boolean force;
+
+    @Override
+    public Integer call() throws IOException {
+      Path file = place.usersFile();
+      if (!force && UserFile.read(file).containsKey(bare(name))) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, name + " exists: add --force to replace their password and groups");
+      }
+      boolean script = place.ring.isNonInteractive();
+      char[] password = Passwords.read(passwordFile, "New password", script);
+      char[] again =
+          passwordFile == null ? Passwords.read(null, "New password again", script) : password;
+      try {
+        if (!Arrays.equals(password, again)) {
+          throw new CommandFailure(ExitCode.LOCAL, "the two passwords differ; nothing was changed");
+        }
+        boolean added = UserFile.put(file, bare(name), password, Set.copyOf(groups));
+        return place.report(bare(name), added ? "added" : "replaced", "");
+      } finally {
+        Arrays.fill(password, '\0');
+        Arrays.fill(again, '\0');
+      }
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = {
+        "Remove a local user.",
+        "Their tokens stay valid until they expire. To end their rights at once, change the policy.",
+        "Example: countersign service user remove billing",
+        EXITS
+      },
+      mixinStandardHelpOptions = true)
+  static final class Remove implements Callable<Integer> {
+    @Mixin private Place place = new Place();
+    @Mixin private Confirmation confirmation = new Confirmation();
+
+    @Parameters(paramLabel = "NAME", description = "The user.")
+    private String name = "";
+
+    @Override
+    public Integer call() throws IOException {
+      Path file = place.usersFile();
+      if (!UserFile.read(file).containsKey(bare(name))) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, "there is no user " + name + ": see countersign service user list");
+      }
+      confirmation.require(
+          List.of(PREFIX + bare(name) + " will no longer be able to log on at this node"),
+          place.ring.isNonInteractive());
+      UserFile.remove(file, bare(name));
+      return place.report(bare(name), "removed", "; their tokens stay valid until they expire");
+    }
+  }
+
+  @Command(
+      name = "list",
+      description = {
+        "List the local users and their groups.",
+        "Example: countersign service user list",
+        EXITS
+      },
+      mixinStandardHelpOptions = true)
+  static final class Listing implements Callable<Integer> {
+    @Mixin private Place place = new Place();
+
+    record Row(String name, List<String> groups) {}
+
+    @Override
+    public Integer call() throws IOException {
+      List<Row> rows = new ArrayList<>();
+      UserFile.read(place.usersFile())
+          .forEach(
+              (name, user) ->
+                  rows.add(new Row(PREFIX + name, user.groups().stream().sorted().toList())));
+      if (place.ring.json()) {
+        Console.json(Map.of("users", rows));
+      } else {
+        rows.forEach(
+            row -> Console.print((row.name() + "  " + String.join(",", row.groups())).strip()));
+      }
+      return ExitCode.DONE.code();
+    }
+  }
+}
