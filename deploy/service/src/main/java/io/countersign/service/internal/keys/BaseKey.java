@@ -8,8 +8,6 @@ import java.util.stream.Stream;
 public enum BaseKey {
   /** Authenticates logon tokens. */
   TOKEN("token", "HS256", KeyType.HMAC_256),
-  /** Authenticates audit entries. */
-  AUDIT("audit", "HS256", KeyType.HMAC_256),
   /** Receives imported keys. */
   IMPORT("import", "ECDH-ES+A256KW", KeyType.EC_P256),
   /** Wraps encryption keys. */
