@@ -21,12 +21,12 @@ public enum Compilers {
 
   /**
    * Returns the JVM options for a node. BigInteger is nine times slower under C1, so the {@code
-   * java} engine keeps the JVM's defaults.
+   * java} engine keeps the JVM's defaults. So does a service, whose calls are all Java code.
    *
    * @param engine name of the arithmetic engine in use
    */
   List<String> options(Role role, String engine) {
-    if (engine.equals("java")) {
+    if (engine.equals("java") || role == Role.SERVICE) {
       return List.of();
     }
     if (this == both && (role == Role.COORDINATOR || role == Role.DEVICE)) {

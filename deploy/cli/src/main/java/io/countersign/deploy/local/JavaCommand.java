@@ -180,7 +180,7 @@ public final class JavaCommand implements NodeCommand {
 
   private static int heapMegabytes(Role role) {
     return switch (role) {
-      case COORDINATOR -> 256;
+      case COORDINATOR, SERVICE -> 256;
       case HEARTBEAT -> 32;
       default -> 96;
     };

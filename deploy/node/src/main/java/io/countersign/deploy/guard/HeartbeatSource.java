@@ -1,6 +1,6 @@
 package io.countersign.deploy.guard;
 
-import io.countersign.deploy.audit.internal.LogSigners;
+import io.countersign.deploy.audit.internal.StartedLog;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
@@ -11,13 +11,9 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.guard.BeatSealer;
 import io.countersign.protocol.guard.PairSecret;
-import io.countersign.protocol.log.LatestRecords;
-import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.HeadSpeaker;
-import io.countersign.protocol.wire.NodeNotices;
-import io.countersign.protocol.wire.RecordMark;
 import io.countersign.protocol.wire.RecordTaker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -45,9 +41,6 @@ import org.slf4j.LoggerFactory;
 public final class HeartbeatSource implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSource.class);
   private static final int INCARNATION_BYTES = 16;
-
-  /** The kind of the log entry written at each start. */
-  private static final String STARTED = "node-started";
 
   /** The interval at which the log head is sent. */
   private static final Duration HEAD_INTERVAL = Duration.ofSeconds(10);
@@ -151,7 +144,7 @@ public final class HeartbeatSource implements AutoCloseable {
         // The source that this one replaces may have counted ahead of the clock.
         sealer.startAbove(clock.millis() + 2 * CounterReservation.AHEAD);
       }
-      NodeLog log = begin(config, keys, clock);
+      NodeLog log = StartedLog.open(config, keys, clock);
       opened = true;
       return new HeartbeatSource(
           config.node(),
@@ -166,32 +159,6 @@ public final class HeartbeatSource implements AutoCloseable {
     } finally {
       if (!opened) {
         sealer.close();
-      }
-    }
-  }
-
-  private static NodeLog begin(NodeConfig config, NodeKeys keys, Clock clock) throws IOException {
-    RecordMark records = new RecordMark();
-    LatestRecords latest = new LatestRecords(NodeNotices::topic);
-    NodeLog log =
-        NodeLog.open(
-            config.log(),
-            LogSigners.of(config.node(), keys.identity()),
-            clock,
-            record -> {
-              records.accept(record);
-              latest.accept(record);
-            });
-    log.remember(latest);
-    boolean begun = false;
-    try {
-      records.agree(keys.ring(), log);
-      log.commit(List.of(LogEntry.of(STARTED, Map.of("record", keys.ring().sequence()))));
-      begun = true;
-      return log;
-    } finally {
-      if (!begun) {
-        log.close();
       }
     }
   }

@@ -97,7 +97,7 @@ final class PolicyInForce {
     return text.sha256().hex().equals(domain.policyHash());
   }
 
-  private Optional<Octets> stored() throws IOException {
+  Optional<Octets> stored() throws IOException {
     if (!Files.exists(file)) {
       return Optional.empty();
     }

@@ -2,6 +2,7 @@ package io.countersign.service.internal.node;
 
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.logon.Logon;
+import io.countersign.service.internal.ops.Operations;
 import java.util.Arrays;
 import java.util.function.Predicate;
 
@@ -10,12 +11,14 @@ public final class Unsealed {
   private final byte[] root;
   private final KeyServer keys;
   private final Logon logon;
+  private final Operations operations;
   private boolean wiped;
 
-  Unsealed(byte[] root, KeyServer keys, Logon logon) {
+  Unsealed(byte[] root, KeyServer keys, Logon logon, Operations operations) {
     this.root = root.clone();
     this.keys = keys;
     this.logon = logon;
+    this.operations = operations;
   }
 
   public KeyServer keys() {
@@ -24,6 +27,10 @@ public final class Unsealed {
 
   public Logon logon() {
     return logon;
+  }
+
+  public Operations operations() {
+    return operations;
   }
 
   /** Lends a copy of the root key. Returns false if the service was sealed meanwhile. */

@@ -1,4 +1,15 @@
-/** The service as a node. {@code LifeCycle} is what operators drive. */
+/**
+ * The service as a node.
+ *
+ * <ul>
+ *   <li>{@code ServiceMain} runs the {@code ServiceNode}, which assembles the parts.
+ *   <li>{@code LifeCycle} is what routes drive. {@code Controls} implements it on {@code Stages}.
+ *   <li>{@code Unsealer} has the ring open a capsule of {@code RootKeys}, which yields {@code
+ *       Unsealed}.
+ *   <li>{@code Upkeep} follows the records and the {@code PolicyInForce}; {@code HeartbeatGuard}
+ *       the heartbeats.
+ * </ul>
+ */
 @NullMarked
 package io.countersign.service.internal.node;
 

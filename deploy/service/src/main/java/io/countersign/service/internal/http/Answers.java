@@ -1,0 +1,90 @@
+package io.countersign.service.internal.http;
+
+import io.countersign.deploy.web.internal.Refusal;
+import io.countersign.deploy.web.internal.Reply;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.keys.KeyException;
+import io.countersign.service.internal.ops.Result;
+import io.countersign.service.internal.storage.StorageException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns results and failures into HTTP answers. */
+final class Answers {
+  private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
+  private static final byte[] DATA_START = "{\"data\":\"".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] DATA_END = "\"}".getBytes(StandardCharsets.US_ASCII);
+
+  private Answers() {}
+
+  static Reply json(Result result) {
+    if (result instanceof Result.Data data) {
+      // The busiest answer. Base64 needs no escapes.
+      byte[] text = Base64.getEncoder().encode(data.bytes());
+      ByteBuffer json = ByteBuffer.allocate(DATA_START.length + text.length + DATA_END.length);
+      return Reply.ok(Reply.JSON, json.put(DATA_START).put(text).put(DATA_END).array());
+    }
+    if (result instanceof Result.Verdict verdict) {
+      byte[] payload = verdict.payload();
+      return Reply.json(
+          payload == null
+              ? Map.of("valid", verdict.valid())
+              : Map.of(
+                  "valid", verdict.valid(), "data", Base64.getEncoder().encodeToString(payload)));
+    }
+    var status = ((Result.Pending) result).status();
+    return json(
+        202,
+        Map.of(
+            "request",
+            status.id(),
+            "state",
+            status.state(),
+            "missing",
+            status.missing(),
+            "canSucceed",
+            status.canSucceed()));
+  }
+
+  static Reply json(int status, Object value) {
+    return new Reply(status, Reply.JSON, Octets.of(Json.write(value)));
+  }
+
+  /** Returns data as it is, and any other result as JSON. */
+  static Reply raw(Result result) {
+    return result instanceof Result.Data data
+        ? Reply.ok(data.jose() ? "application/jose" : Reply.BYTES, data.bytes())
+        : json(result);
+  }
+
+  /** Returns the problem that a caller may see. */
+  static Refusal refusal(Throwable failure) {
+    if (failure instanceof CompletionException && failure.getCause() != null) {
+      return refusal(failure.getCause());
+    }
+    if (failure instanceof Refusal refusal) {
+      return refusal;
+    }
+    if (failure instanceof ServiceException e) {
+      return new Refusal(e.status(), e.code(), e.detail());
+    }
+    if (failure instanceof KeyException e && e.kind() == KeyException.Kind.REFUSED) {
+      return new Refusal(400, "key-refused", String.valueOf(e.getMessage()));
+    }
+    if (failure instanceof KeyException || failure instanceof StorageException) {
+      // The cause may name files or hosts.
+      LOG.warn("a call failed: {}", failure.getMessage());
+      return new Refusal(
+          503, "unavailable", "the service cannot use its keys: try again, or see its output");
+    }
+    LOG.error("a call failed", failure);
+    return new Refusal(500, "internal", "the call failed: see the service's output");
+  }
+}

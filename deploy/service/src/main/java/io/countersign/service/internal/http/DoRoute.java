@@ -1,0 +1,349 @@
+package io.countersign.service.internal.http;
+
+import akka.http.javadsl.model.ContentType;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpEntity;
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.stream.Materializer;
+import akka.stream.javadsl.StreamConverters;
+import akka.util.ByteString;
+import io.countersign.client.internal.CallProof;
+import io.countersign.deploy.web.internal.ClientCertificates;
+import io.countersign.deploy.web.internal.DirectRoute;
+import io.countersign.deploy.web.internal.Refusal;
+import io.countersign.deploy.web.internal.Reply;
+import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.audit.Audit;
+import io.countersign.service.internal.logon.Peer;
+import io.countersign.service.internal.logon.Session;
+import io.countersign.service.internal.node.LifeCycle;
+import io.countersign.service.internal.ops.Call;
+import io.countersign.service.internal.ops.Input;
+import io.countersign.service.internal.ops.Operations;
+import io.countersign.service.internal.ops.Result;
+import io.countersign.service.internal.policy.Operation;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code POST /v1/do}. A body is read only after the token was checked, and no result leaves
+ * before its audit entry is synced. No thread waits for that.
+ */
+final class DoRoute implements DirectRoute {
+  /** Room for the JWE of 1 MiB, in base64. */
+  static final int MAX_JSON_BYTES = 2 * 1024 * 1024;
+
+  /** Every connection may hold a body of this size. Larger ones share a budget. */
+  private static final int SMALL_BYTES = 16 * 1024;
+
+  private static final int BUDGET_BYTES = 16 * 1024 * 1024;
+  private static final int STREAMS = 8;
+  private static final Duration BODY_TIME = Duration.ofSeconds(30);
+
+  /** This much of a refused stream is still read, so that its sender sees the answer. */
+  private static final long DRAIN_BYTES = 64L * 1024 * 1024;
+
+  private static final int DISCARD_SECONDS = 5;
+
+  private final LifeCycle service;
+  private final Audit audit;
+  private final Metrics metrics;
+  private final Path spoolFolder;
+  private final Threads threads;
+  private final Semaphore budget = new Semaphore(BUDGET_BYTES);
+  private final Semaphore streams = new Semaphore(STREAMS);
+  private final Semaphore ringWaits = new Semaphore(64);
+
+  /**
+   * @param quick a few threads for calls that only compute
+   * @param slow a thread for each call that waits for its stream or the ring
+   */
+  record Threads(Executor quick, Executor slow) {}
+
+  DoRoute(LifeCycle service, Audit audit, Metrics metrics, Path spoolFolder, Threads threads) {
+    this.service = service;
+    this.audit = audit;
+    this.metrics = metrics;
+    this.spoolFolder = spoolFolder;
+    this.threads = threads;
+  }
+
+  @Override
+  public boolean takes(HttpRequest request) {
+    return request.method().equals(HttpMethods.POST)
+        && request.getUri().getPathString().equals("/v1/do");
+  }
+
+  @Override
+  public CompletionStage<HttpResponse> answer(
+      HttpRequest request, InetAddress caller, Materializer materializer) {
+    Exchange exchange = new Exchange(request, caller, materializer);
+    return CompletableFuture.supplyAsync(exchange::begin, threads.quick())
+        .thenCompose(started -> started)
+        .handle((done, failure) -> failure == null ? done : exchange.refused(failure))
+        .thenCompose(exchange::logged);
+  }
+
+  private record Outcome(String name, HttpResponse response) {}
+
+  private static HttpResponse response(Reply reply) {
+    ContentType type =
+        reply.type().equals(Reply.JSON)
+            ? ContentTypes.APPLICATION_JSON
+            : ContentTypes.parse(reply.type());
+    return HttpResponse.create()
+        .withStatus(reply.status())
+        .withEntity(type, ByteString.fromArrayUnsafe(reply.body().toByteArray()));
+  }
+
+  /** One call. Its steps run one after another, on various threads. */
+  private final class Exchange {
+    private final HttpRequest request;
+    private final Peer peer;
+    private final Materializer materializer;
+    private final CallEntry entry;
+    private final List<Runnable> releases = new ArrayList<>(2);
+    private Runnable confirm = () -> {};
+    private boolean bodyTaken;
+    private CompletableFuture<?> discarded = CompletableFuture.completedFuture(null);
+
+    /** Completes when a spooled result has been sent. */
+    private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
+
+    private CompletableFuture<?> sending = sent;
+
+    Exchange(HttpRequest request, InetAddress caller, Materializer materializer) {
+      this.request = request;
+      this.peer = new Peer(caller, ClientCertificates.of(request));
+      this.materializer = materializer;
+      this.entry = new CallEntry(audit, metrics, "do", caller);
+    }
+
+    CompletionStage<Outcome> begin() {
+      LifeCycle.Admission admission = service.admit();
+      releases.add(admission::close);
+      confirm = admission::confirm;
+      String token = ApiRoutes.bearer(header("Authorization"));
+      Session session =
+          admission.unsealed().logon().verify(token, peer, header(CallProof.HEADER).orElse(null));
+      entry.by(session);
+      Operations operations = admission.unsealed().operations();
+      return request.getUri().rawQueryString().isPresent()
+          ? raw(session, operations)
+          : body().thenCompose(body -> json(session, operations, body));
+    }
+
+    private Optional<String> header(String name) {
+      return request.getHeader(name).map(HttpHeader::value);
+    }
+
+    private CompletionStage<Outcome> json(Session session, Operations operations, byte[] body) {
+      DoRequest asked = DoRequest.ofJson(body);
+      entry.read(asked.input().data().length);
+      Call call = entry.call(service.policy(), session, asked.sentence());
+      return run(
+          call,
+          () -> {
+            Result result = operations.perform(call, asked.input());
+            return outcome(result, Answers.json(result));
+          });
+    }
+
+    private CompletionStage<Outcome> raw(Session session, Operations operations) {
+      DoRequest asked =
+          DoRequest.ofQuery(request.getUri().query().toMultiMap(), header("Countersign-Signature"));
+      Call call = entry.call(service.policy(), session, asked.sentence());
+      var unused = call.decision();
+      if (request.entity().getContentLengthOption().orElse(Long.MAX_VALUE) <= SMALL_BYTES
+          || asked.sentence().op() == Operation.RANDOM) {
+        return body().thenCompose(body -> run(call, () -> small(operations, call, asked, body)));
+      }
+      take(streams, 1);
+      return CompletableFuture.supplyAsync(() -> large(operations, call, asked), threads.slow());
+    }
+
+    private CompletionStage<Outcome> run(Call call, Supplier<Outcome> work) {
+      if (!call.waitsForRing()) {
+        return CompletableFuture.completedFuture(work.get());
+      }
+      take(ringWaits, 1);
+      return CompletableFuture.supplyAsync(work, threads.slow());
+    }
+
+    private Outcome small(Operations operations, Call call, DoRequest asked, byte[] body) {
+      entry.read(body.length);
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      Result result =
+          asked.sentence().op() == Operation.RANDOM
+              ? operations.perform(call, asked.input())
+              : stream(operations, call, asked.input(), new ByteArrayInputStream(body), out);
+      return outcome(
+          result,
+          result instanceof Result.Written
+              ? Reply.ok(Reply.BYTES, out.toByteArray())
+              : Answers.raw(result));
+    }
+
+    private Outcome large(Operations operations, Call call, DoRequest asked) {
+      Spool spool = new Spool(spoolFolder);
+      releases.add(spool::close);
+      bodyTaken = true;
+      InputStream in =
+          request
+              .entity()
+              .getDataBytes()
+              .map(
+                  piece -> {
+                    entry.read(piece.size());
+                    return piece;
+                  })
+              .runWith(StreamConverters.asInputStream(BODY_TIME), materializer);
+      try {
+        Result result = stream(operations, call, asked.input(), in, spool.output());
+        return result instanceof Result.Written
+            ? new Outcome(Audit.OK, spooled(spool))
+            : outcome(result, Answers.raw(result));
+      } finally {
+        drain(in);
+      }
+    }
+
+    private static Result stream(
+        Operations operations, Call call, Input input, InputStream in, OutputStream out) {
+      try {
+        return operations.stream(call, in, out, input.signature(), input.patience());
+      } catch (IOException e) {
+        throw incomplete();
+      }
+    }
+
+    private static void drain(InputStream in) {
+      try (in) {
+        in.skipNBytes(DRAIN_BYTES);
+      } catch (IOException ended) {
+        // The body has ended, as it usually does, or its connection has.
+      }
+    }
+
+    private HttpResponse spooled(Spool spool) {
+      long length = spool.finish();
+      if (length == 0) {
+        return response(Reply.ok(Reply.BYTES, new byte[0]));
+      }
+      CompletableFuture<CompletionStage<?>> started = new CompletableFuture<>();
+      sending = started;
+      sent = started.thenCompose(ending -> ending);
+      var bytes =
+          StreamConverters.fromInputStream(spool::input, Spool.BUFFER_BYTES)
+              .watchTermination((unused, ending) -> started.complete(ending));
+      return HttpResponse.create()
+          .withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, length, bytes));
+    }
+
+    private static Outcome outcome(Result result, Reply reply) {
+      return new Outcome(CallEntry.outcome(result), response(reply));
+    }
+
+    private CompletionStage<byte[]> body() {
+      long length = request.entity().getContentLengthOption().orElse(MAX_JSON_BYTES);
+      if (length > MAX_JSON_BYTES) {
+        throw tooLarge();
+      }
+      if (length > SMALL_BYTES) {
+        take(budget, (int) length);
+      }
+      bodyTaken = true;
+      if (request.entity() instanceof HttpEntity.Strict strict) {
+        return CompletableFuture.completedFuture(strict.getData().toArray());
+      }
+      return request
+          .entity()
+          .toStrict(BODY_TIME.toMillis(), MAX_JSON_BYTES, materializer)
+          .handleAsync(
+              (strict, failure) -> {
+                if (failure != null) {
+                  throw request.entity().isChunked() ? tooLarge() : incomplete();
+                }
+                return strict.getData().toArray();
+              },
+              threads.quick());
+    }
+
+    private void take(Semaphore limit, int permits) {
+      if (!limit.tryAcquire(permits)) {
+        throw new ServiceException(503, "busy", "too many such calls are running: try again");
+      }
+      releases.add(() -> limit.release(permits));
+    }
+
+    Outcome refused(Throwable failure) {
+      if (!bodyTaken && header("Expect").isEmpty()) {
+        // An earlier answer closes the connection, and many clients then never see the reason.
+        discarded =
+            request
+                .discardEntityBytes(materializer)
+                .completionStage()
+                .toCompletableFuture()
+                .handle((done, ended) -> true)
+                .completeOnTimeout(false, DISCARD_SECONDS, TimeUnit.SECONDS);
+      }
+      Refusal refusal = Answers.refusal(failure);
+      return new Outcome(refusal.code(), response(refusal.reply()));
+    }
+
+    CompletionStage<HttpResponse> logged(Outcome outcome) {
+      return entry
+          .end(outcome.name())
+          .thenApply(
+              synced -> {
+                if (outcome.response().status().isSuccess()) {
+                  confirm.run();
+                }
+                return outcome.response();
+              })
+          .handle(this::finish)
+          .thenCombine(discarded, (response, unused) -> response);
+    }
+
+    private HttpResponse finish(HttpResponse response, @Nullable Throwable failure) {
+      if (failure != null || sent.isDone()) {
+        releases.forEach(Runnable::run);
+      } else {
+        // If the connection has closed meanwhile, the sending never starts.
+        var unusedTimer = sending.orTimeout(BODY_TIME.toSeconds(), TimeUnit.SECONDS);
+        var unused = sent.whenComplete((done, ended) -> releases.forEach(Runnable::run));
+      }
+      return failure == null ? response : response(Answers.refusal(failure).reply());
+    }
+  }
+
+  private static ServiceException tooLarge() {
+    return ServiceException.tooLarge(
+        "a JSON call has at most %d bytes, sent within %d s: send larger data as the raw body, with ?op=&from=&to=&type="
+            .formatted(MAX_JSON_BYTES, BODY_TIME.toSeconds()));
+  }
+
+  private static ServiceException incomplete() {
+    return new ServiceException(408, "too-slow", "the body did not arrive in time: try again");
+  }
+}

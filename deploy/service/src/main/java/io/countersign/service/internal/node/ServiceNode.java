@@ -1,0 +1,280 @@
+package io.countersign.service.internal.node;
+
+import io.countersign.client.internal.RingAccess;
+import io.countersign.deploy.audit.internal.StartedLog;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.RecordFiles;
+import io.countersign.deploy.guard.BeatPort;
+import io.countersign.deploy.guard.BootClock;
+import io.countersign.deploy.guard.SoftwareHash;
+import io.countersign.deploy.membership.internal.Moves;
+import io.countersign.deploy.node.NodeExit;
+import io.countersign.deploy.node.NodeStopException;
+import io.countersign.deploy.tls.Secrets;
+import io.countersign.deploy.web.internal.WebCertificate;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Services;
+import io.countersign.protocol.guard.BeatOpener;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.service.internal.audit.Audit;
+import io.countersign.service.internal.audit.AuditSettings;
+import io.countersign.service.internal.http.ServiceApi;
+import io.countersign.service.internal.keys.Domain;
+import io.countersign.service.internal.keys.Engine;
+import io.countersign.service.internal.keys.KeyServer;
+import io.countersign.service.internal.keys.KeySettings;
+import io.countersign.service.internal.logon.Authenticator;
+import io.countersign.service.internal.logon.Logon;
+import io.countersign.service.internal.logon.LogonConfig;
+import io.countersign.service.internal.ops.Operations;
+import io.countersign.service.internal.ops.RingSignatures;
+import io.countersign.service.internal.storage.Storage;
+import io.countersign.service.internal.storage.StorageException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Assembles a service from its configuration, and closes its parts in the reverse order. */
+final class ServiceNode implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceNode.class);
+
+  private final NodeConfig config;
+  private final NodeConfig.ServicePart part;
+  private final NodeKeys keys;
+  private final Ring ring;
+  private final Clock clock;
+  private final KeySettings keySettings;
+  private final AuditSettings auditSettings;
+  private final Authenticator authenticator;
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+  /** Reads the settings, and opens nothing yet. */
+  ServiceNode(NodeConfig config, NodeConfig.ServicePart part, NodeKeys keys, Clock clock) {
+    this.config = config;
+    this.part = part;
+    this.keys = keys;
+    this.ring = keys.ring();
+    this.clock = clock;
+    keySettings = part.block("keys", KeySettings::read);
+    auditSettings = part.block("audit", AuditSettings::read);
+    authenticator =
+        new Authenticator(part.block("logon", LogonConfig::read), this::requester, clock);
+  }
+
+  /** Starts the service, sealed. */
+  Controls start() throws IOException {
+    String node = config.node();
+    NodeLog log = StartedLog.open(config, keys, clock);
+    Audit audit = own(Audit.start(log, config.log(), part.folder(), node, auditSettings, clock));
+    Storage storage = own(storage());
+    RingAccess access = access();
+    Supplier<Optional<String>> silence = guard();
+
+    PolicyInForce policy = new PolicyInForce(this::domain, part.folder(), audit::write);
+    RootKeys roots =
+        new RootKeys(ring, node, keys.identity(), storage, part.folder(), audit::write);
+    Stages<Unsealed> stages = new Stages<>(audit::write, Unsealed::wipe);
+    opened.push(
+        () -> stages.seal(ring.revokes(node) ? "the record revokes it" : "the node is ending"));
+    Unsealer unsealer =
+        new Unsealer(roots, access, silence, opener(storage, audit, policy, access), audit::write);
+    Controls controls =
+        new Controls(
+            node,
+            ring,
+            stages,
+            policy,
+            silence,
+            attempt -> daemon(() -> unsealer.run(attempt)).start());
+
+    Upkeep upkeep = new Upkeep(keys, access, policy, roots, stages, audit::write);
+    upkeep.begin();
+    ScheduledExecutorService timer =
+        Executors.newSingleThreadScheduledExecutor(ServiceNode::daemon);
+    opened.push(timer::shutdown);
+    var unused = timer.scheduleWithFixedDelay(upkeep::run, 0, 1, TimeUnit.SECONDS);
+
+    listen(controls, audit);
+    return controls;
+  }
+
+  private <T extends AutoCloseable> T own(T resource) {
+    opened.push(resource);
+    return resource;
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "service-ring");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private Services.Domain domain() {
+    return ring.services().domainOf(config.node()).orElseThrow();
+  }
+
+  private Optional<String> requester(X509Certificate certificate) {
+    try {
+      return ring.partyOfTls(certificate.getEncoded())
+          .filter(party -> party.role() == Role.REQUESTER && !party.revoked())
+          .map(Ring.Party::name);
+    } catch (CertificateEncodingException e) {
+      return Optional.empty();
+    }
+  }
+
+  private Storage storage() {
+    if (part.database().isEmpty()) {
+      try {
+        return Storage.files(part.folder().resolve("store"));
+      } catch (StorageException e) {
+        throw new NodeStopException(NodeExit.UNAVAILABLE, String.valueOf(e.getMessage()), e);
+      }
+    }
+    NodeConfig.DatabasePart database = part.database().get();
+    char[] password = Secrets.chars(database.passwordFile());
+    try {
+      return Storage.postgres(
+          database.url(), database.user(), new String(password), domain().name());
+    } finally {
+      Arrays.fill(password, '\0');
+    }
+  }
+
+  /**
+   * The client has a ring object of its own and only stores new records. The node applies them from
+   * their folder, once they are in its log.
+   */
+  private RingAccess access() {
+    Map<String, String> addresses = new LinkedHashMap<>();
+    part.api()
+        .forEach(
+            one -> addresses.put(one.name(), Moves.port(ring, one.name(), one.api()).toString()));
+    return new RingAccess(
+        part.folder(),
+        config.node(),
+        addresses,
+        ring.snapshot(),
+        new RecordFiles(config.recordFile()),
+        keys.tls(),
+        keys.identity());
+  }
+
+  /** Returns the source of the reason why the service must be sealed. */
+  private Supplier<Optional<String>> guard() throws IOException {
+    String node = config.node();
+    if (part.guard().isEmpty()) {
+      return () ->
+          ring.guard(node)
+              .map(added -> "the record gives it a guard: add service.guard, and restart it");
+    }
+    BeatOpener opener = new BeatOpener(node, ring::revokes);
+    HeartbeatGuard guard =
+        own(
+            new HeartbeatGuard(
+                () -> ring.guard(node),
+                opener,
+                SoftwareHash.ofThisProcess(),
+                BootClock.ofThisMachine(clock)));
+    opener.follow(ring, keys.agreement());
+    opened.push(new BeatPort(part.guard().get()).listen(guard::receive));
+    return guard::silence;
+  }
+
+  private Function<byte[], Unsealed> opener(
+      Storage storage, Audit audit, PolicyInForce policy, RingAccess access) {
+    List<Engine> engines = keySettings.openEngines();
+    Domain domain = new Domain(domain().name(), !domain().test());
+    return root -> {
+      KeyServer server =
+          KeyServer.open(
+              root,
+              domain,
+              storage,
+              keySettings,
+              engines,
+              this::isEnrolled,
+              audit::keyEvent,
+              clock);
+      try {
+        Operations operations =
+            new Operations(server, new RingSignatures(access, server.rows("ops"), clock));
+        Logon logon =
+            new Logon(authenticator, domain.name(), config.node(), policy::require, server, clock);
+        return new Unsealed(root, server, logon, operations);
+      } catch (RuntimeException e) {
+        server.close();
+        throw e;
+      }
+    };
+  }
+
+  private boolean isEnrolled(Engine engine) {
+    return ring.services().enginesOf(domain().name()).stream()
+        .anyMatch(
+            one ->
+                one.name().equals(engine.name())
+                    && one.kind().equals(engine.kind())
+                    && one.fingerprint().equals(engine.fingerprint().hex()));
+  }
+
+  private void listen(Controls controls, Audit audit) throws IOException {
+    URI url = part.url().orElseGet(() -> URI.create("https://" + config.listen()));
+    WebCertificate certificate = certificate(url);
+    try {
+      opened.push(
+          new ServiceApi(
+              new InetSocketAddress(config.bind().listen().host(), config.bind().listen().port()),
+              certificate,
+              controls,
+              audit,
+              part.folder(),
+              List.of(),
+              clock));
+    } catch (IOException e) {
+      throw new NodeStopException(NodeExit.UNAVAILABLE, String.valueOf(e.getMessage()), e);
+    }
+    LOG.info("the service is at {}/, and sealed: run 'countersign service unseal'", url);
+  }
+
+  private WebCertificate certificate(URI url) {
+    try {
+      return part.tls().isPresent()
+          ? WebCertificate.of(part.tls().get().certificate(), part.tls().get().key(), clock)
+          : WebCertificate.generated(
+              part.folder(), url.getHost(), config.tls().passphraseFile(), clock);
+    } catch (IOException e) {
+      throw new NodeStopException(NodeExit.CONFIG, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public void close() {
+    for (AutoCloseable resource : opened) {
+      try {
+        resource.close();
+      } catch (Exception e) {
+        LOG.warn("a part of the service did not close: {}", e.toString());
+      }
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.countersign.service.internal.node;
+
+import io.countersign.client.internal.Attachments;
+import io.countersign.client.internal.RingAccess;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.RecordTaker;
+import io.countersign.service.internal.ops.KeyLabels;
+import io.countersign.service.internal.policy.Policy;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a service in step with the ring: its records, its policy, and the root key of new services.
+ * A step that fails is logged and repeated in the next round. Not thread-safe.
+ */
+final class Upkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+
+  private final NodeKeys keys;
+  private final RingAccess access;
+  private final Attachments attachments;
+  private final PolicyInForce policy;
+  private final RootKeys roots;
+  private final Stages<Unsealed> stages;
+  private final Consumer<LogEntry> log;
+  private final Map<String, String> problems = new HashMap<>();
+  private @Nullable Settled settled;
+  private long offered;
+
+  /** The keys are prepared for this record and policy. */
+  private record Settled(Unsealed unsealed, long record, Optional<Policy> policy) {}
+
+  @FunctionalInterface
+  private interface Step {
+    void run() throws IOException, InterruptedException;
+  }
+
+  Upkeep(
+      NodeKeys keys,
+      RingAccess access,
+      PolicyInForce policy,
+      RootKeys roots,
+      Stages<Unsealed> stages,
+      Consumer<LogEntry> log) {
+    this.keys = keys;
+    this.access = access;
+    this.attachments = new Attachments(access.coordinators());
+    this.policy = policy;
+    this.roots = roots;
+    this.stages = stages;
+    this.log = log;
+  }
+
+  /** Does the part of the work that needs no coordinator. */
+  void begin() {
+    attempt("load the policy", () -> policy.update(hash -> Optional.empty()));
+    attempt("announce its record version", keys.records()::announceReaderVersion);
+  }
+
+  /** Runs one round, which may wait for a coordinator. */
+  void run() {
+    attempt("fetch records", access::refresh);
+    applyRecords();
+    attempt("load the policy", () -> policy.update(attachments::get));
+    attempt("prepare the keys", () -> stages.findKeys().ifPresent(this::prepare));
+    attempt("offer the policy to the coordinator", this::offerPolicy);
+  }
+
+  /** Logs and applies the records in the node's folder, whoever put them there. */
+  private void applyRecords() {
+    attempt(
+        "apply a record",
+        () ->
+            keys.records()
+                .obey(
+                    keys.ring(),
+                    next -> log.accept(RecordTaker.entry(next.sequence(), next.hash()))));
+  }
+
+  private void prepare(Unsealed unsealed) {
+    Settled now = new Settled(unsealed, keys.ring().sequence(), policy.find());
+    if (!now.equals(settled) && unsealed.withRoot(roots::share)) {
+      now.policy().ifPresent(inForce -> unsealed.keys().prefetch(KeyLabels.all(inForce)));
+      settled = now;
+    }
+  }
+
+  /** Restores the text at a coordinator that lacks it, for approvers and for further services. */
+  private void offerPolicy() throws IOException, InterruptedException {
+    long serial = policy.find().map(Policy::serial).orElse(offered);
+    if (serial != offered) {
+      Optional<Octets> text = policy.stored();
+      if (text.isPresent() && attachments.get(text.get().sha256().hex()).isEmpty()) {
+        attachments.put(text.get());
+      }
+      offered = serial;
+    }
+  }
+
+  private void attempt(String what, Step step) {
+    try {
+      step.run();
+      problems.remove(what);
+    } catch (IOException | RuntimeException e) {
+      String problem = String.valueOf(e.getMessage());
+      if (!problem.equals(problems.put(what, problem))) {
+        LOG.warn("cannot {}: {}", what, problem);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
