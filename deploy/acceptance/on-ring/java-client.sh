@@ -9,11 +9,12 @@ fail() {
 }
 
 # shellcheck disable=SC2016 # The backticks are Markdown's.
-awk '/^```/ { file = ""; if ($0 == "```java") file = (++n == 1 ? "Sign.java" : "SignJwt.java"); next } file { print >file }' "$deploy/docs/java-client.md"
+awk '/^```/ { file = ""; if ($0 == "```java") file = (++n == 1 ? "Sign.java" : n == 2 ? "SignJwt.java" : "Archive.java"); next } file { print >file }' "$deploy/docs/java-client.md"
 path=$deploy/client/target/classes:$deploy/../protocol/target/classes
 for library in config bcprov bcpkix bcutil bcpg nimbus-jose-jwt jackson-core jackson-databind jackson-annotations jackson-dataformat-cbor jna conscrypt slf4j-api jspecify; do
   path=$path$(printf ':%s' "$deploy/target/lib/$library"-*.jar)
 done
+javac -J-XX:TieredStopAtLevel=1 -proc:none -cp "$path" Archive.java || fail "the program for the crypto service"
 conf=$COUNTERSIGN_HOME/rings/local/client/client.conf
 
 "$CS" key public main >main.pem
