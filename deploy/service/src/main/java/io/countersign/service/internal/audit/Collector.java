@@ -1,6 +1,7 @@
 package io.countersign.service.internal.audit;
 
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.tls.AnchoredTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -13,7 +14,6 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * A syslog collector.
@@ -47,27 +47,14 @@ record Collector(
   }
 
   private SSLContext context() throws IOException, GeneralSecurityException {
-    KeyStore anchors = emptyStore();
-    for (X509Certificate authority : authorities) {
-      anchors.setCertificateEntry("ca-" + anchors.size(), authority);
-    }
-    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(authorities.isEmpty() ? null : anchors);
-    KeyStore own = emptyStore();
+    KeyStore own = KeyStore.getInstance("PKCS12");
+    own.load(null, null);
     if (identity.isPresent()) {
       own.setEntry("client", identity.get(), new KeyStore.PasswordProtection(new char[0]));
     }
     KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
     keys.init(own, new char[0]);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-    return context;
-  }
-
-  private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    return store;
+    return AnchoredTls.client(authorities, keys.getKeyManagers());
   }
 
   @Override
