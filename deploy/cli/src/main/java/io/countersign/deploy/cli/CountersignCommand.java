@@ -32,6 +32,7 @@ import io.countersign.deploy.cli.internal.ring.RingCommand;
 import io.countersign.deploy.cli.internal.ring.StatusCommand;
 import io.countersign.deploy.cli.internal.ring.UpCommand;
 import io.countersign.deploy.cli.internal.satellite.SatelliteCommands;
+import io.countersign.deploy.cli.internal.service.ServiceCommands;
 import io.countersign.deploy.cli.internal.servicepolicy.PolicyCommands;
 import io.countersign.deploy.cli.internal.sign.CancelCommand;
 import io.countersign.deploy.cli.internal.sign.CombineCommand;
@@ -113,6 +114,7 @@ public final class CountersignCommand implements Runnable {
               "Operate a ring",
               List.of(
                   AdminCommands.class,
+                  ServiceCommands.class,
                   BackupCommand.class,
                   RestoreCommand.class,
                   NodeCommands.class,

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.StaticFiles;
 import io.countersign.deploy.web.internal.WebRoute;
+import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.audit.Audit;
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import io.countersign.protocol.engine.AgreementKey;
 
 /** The routes of the operators' API, and their pages. */
 public final class AdminRoutes {

@@ -173,7 +173,8 @@ final class Gate {
     return ServiceException.denied(
         "%s needs the role %s: see 'roles' in the service's policy"
             .formatted(
-                caller.name(), roles.stream().map(Role::toString).collect(Collectors.joining(" or "))));
+                caller.name(),
+                roles.stream().map(Role::toString).collect(Collectors.joining(" or "))));
   }
 
   /** Runs a step for a caller who is not yet authenticated, and notes its failure. */

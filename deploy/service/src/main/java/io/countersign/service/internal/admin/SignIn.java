@@ -7,6 +7,9 @@ import io.countersign.agent.internal.factor.Sessions;
 import io.countersign.agent.internal.factor.Throttle;
 import io.countersign.agent.internal.factor.Tokens;
 import io.countersign.agent.internal.factor.Totp;
+import io.countersign.protocol.engine.AgreementKey;
+import io.countersign.protocol.engine.DerivedKey;
+import io.countersign.protocol.engine.KeyWrap;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.ServiceException;
@@ -24,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
-import io.countersign.protocol.engine.AgreementKey;import io.countersign.protocol.engine.DerivedKey;import io.countersign.protocol.engine.KeyWrap;
 
 /**
  * The second factors and sessions of operators. It needs no key of the domain. A factor is enrolled
@@ -82,7 +84,8 @@ final class SignIn {
     Enrolment enrolment =
         enrolments
             .find(caller.name())
-            .filter(found -> invited ? found.admits(invitation, clock.instant()) : found.hasFactor())
+            .filter(
+                found -> invited ? found.admits(invitation, clock.instant()) : found.hasFactor())
             .orElseThrow(() -> notEnrolled(caller.name(), invited));
     byte[] secret = Tokens.bytes(Totp.SECRET_BYTES);
     try (DerivedKey key = key("totp")) {
@@ -149,7 +152,8 @@ final class SignIn {
                         "wrong-factor",
                         "the second factor is wrong or used: try the next code, or your passkey"));
     if (ticket.offered().isPresent()) {
-      audit.write(LogEntry.of("operator-enrolled", Map.of("operator", name, "kind", answer.kind())));
+      audit.write(
+          LogEntry.of("operator-enrolled", Map.of("operator", name, "kind", answer.kind())));
     }
     enrolments.put(after);
     throttle.succeeded(subject);

@@ -1,0 +1,96 @@
+package io.countersign.deploy.cli.internal.service;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.service.internal.admin.Calls;
+import io.countersign.service.internal.node.Status;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+
+/** Calls the operators' API of one server. Its failures are {@link CommandFailure}s. */
+final class AdminClient {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final int MAX_BYTES = 32 * 1024 * 1024;
+
+  private record Problem(String code, String detail) {}
+
+  private final URI url;
+  private final HttpClient http;
+
+  AdminClient(URI url, SSLContext tls) {
+    this.url = url;
+    this.http =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(20))
+            .sslContext(tls)
+            .build();
+  }
+
+  URI url() {
+    return url;
+  }
+
+  /** Returns the public status, which is not audited and therefore suits polling. */
+  Status health() throws InterruptedException {
+    return send(HttpRequest.newBuilder(url.resolve("/v1/health")), Status.class);
+  }
+
+  <T> T get(String name, Class<T> type) throws InterruptedException {
+    return send(HttpRequest.newBuilder(url.resolve(Calls.PREFIX + name)), type);
+  }
+
+  <T> T post(String name, Object body, Class<T> type) throws InterruptedException {
+    return send(
+        HttpRequest.newBuilder(url.resolve(Calls.PREFIX + name))
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofByteArray(Json.write(body))),
+        type);
+  }
+
+  private <T> T send(HttpRequest.Builder request, Class<T> type) throws InterruptedException {
+    try {
+      HttpResponse<InputStream> response =
+          http.send(request.timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofInputStream());
+      try (InputStream in = response.body()) {
+        byte[] body = in.readNBytes(MAX_BYTES);
+        // The health of a sealed service has status 503, but is no problem document.
+        if (response.headers().firstValue("Content-Type").orElse("").contains("problem")) {
+          String detail = Json.readIgnoringUnknown("answer", body, Problem.class).detail();
+          throw new CommandFailure(exit(response.statusCode()), detail);
+        }
+        return Json.readIgnoringUnknown("answer", body, type);
+      }
+    } catch (SSLException e) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "TLS with %s failed (%s): name the service's certificate or its CA with --trust"
+              .formatted(url, e.getMessage()));
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.REMOTE,
+          "the service at %s does not answer: check that its node runs".formatted(url));
+    } catch (EvidenceException e) {
+      throw new CommandFailure(
+          ExitCode.REMOTE, url + " does not answer as a crypto service: check the address");
+    }
+  }
+
+  private static ExitCode exit(int status) {
+    return switch (status) {
+      case 400, 404, 413 -> ExitCode.LOCAL;
+      case 401, 403 -> ExitCode.REFUSED;
+      case 503 -> ExitCode.CANNOT_SUCCEED;
+      default -> ExitCode.REMOTE;
+    };
+  }
+}

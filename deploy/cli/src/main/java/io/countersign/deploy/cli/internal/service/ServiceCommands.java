@@ -1,0 +1,29 @@
+package io.countersign.deploy.cli.internal.service;
+
+import io.countersign.deploy.cli.internal.call.UserCommands;
+import picocli.CommandLine.Command;
+
+/** {@code countersign service}: operates a crypto service. */
+@Command(
+    name = "service",
+    description = {
+      "Operate the ring's crypto service.",
+      "The commands call the service with the certificate of the ring's requester."
+    },
+    mixinStandardHelpOptions = true,
+    subcommands = {
+      StateCommands.Show.class,
+      StateCommands.Unseal.class,
+      StateCommands.Seal.class,
+      StateCommands.Start.class,
+      StateCommands.Stop.class,
+      StateCommands.Quiesce.class,
+      LabelCommands.Keys.class,
+      LabelCommands.Rotate.class,
+      LabelCommands.Export.class,
+      LabelCommands.ImportKey.class,
+      LabelCommands.Import.class,
+      InviteCommand.class,
+      UserCommands.class
+    })
+public final class ServiceCommands {}

@@ -1,0 +1,177 @@
+package io.countersign.deploy.cli.internal.service;
+
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
+import io.countersign.service.internal.admin.Calls;
+import io.countersign.service.internal.audit.Audit;
+import io.countersign.service.internal.keys.EngineStatus;
+import io.countersign.service.internal.node.State;
+import io.countersign.service.internal.node.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The commands that show and change the state of one server. */
+final class StateCommands {
+  private StateCommands() {}
+
+  private static List<String> line(Status status) {
+    String state = status.reason().startsWith(status.state()) ? status.reason() : status.state();
+    String more = status.ready() || state.equals(status.reason()) ? "" : ", but " + status.reason();
+    return List.of(status.node() + " is " + state + more);
+  }
+
+  private static Status act(AdminClient service, String act) throws InterruptedException {
+    return service.post(act, Map.of(), Calls.State.class).service();
+  }
+
+  private static ExitCode report(AdminCommand command, Status status) {
+    return command.print(status, line(status));
+  }
+
+  /** The limit of a command that follows a change. */
+  static final class Wait {
+    @Option(
+        names = "--wait",
+        paramLabel = "DURATION",
+        defaultValue = "5m",
+        converter = DurationConverter.Seconds.class,
+        description = "How long to wait before exit 4 (default: 5m; a bare number is seconds).")
+    private Duration wait = Duration.ZERO;
+
+    long end() {
+      return System.nanoTime() + Duration.ofSeconds(Math.min(wait.toSeconds(), 1 << 30)).toNanos();
+    }
+  }
+
+  @Command(
+      name = "status",
+      description = {
+        "Show a service's state, policy, engines and audit trail.",
+        "Exits with 0 if it serves applications, and with 5 if it does not."
+      })
+  static final class Show extends AdminCommand {
+    private record Report(Status service, Audit.Trail audit, List<EngineStatus> engines) {}
+
+    @Override
+    ExitCode run(AdminClient service) throws InterruptedException {
+      Calls.State state = service.get("state", Calls.State.class);
+      Status status = state.service();
+      boolean sealed = Unsealing.is(status, State.SEALED) || Unsealing.is(status, State.UNSEALING);
+      List<EngineStatus> engines =
+          sealed || !state.may().contains("engines")
+              ? List.of()
+              : service.get("engines", Calls.Engines.class).engines();
+      List<String> text = new ArrayList<>(line(status));
+      text.add("  address  " + service.url());
+      text.add("  domain   " + status.domain());
+      text.add("  policy   " + (status.policy() == 0 ? "none" : "serial " + status.policy()));
+      if (!status.request().isEmpty()) {
+        text.add("  request  " + status.request());
+      }
+      text.add("  audit    " + describe(state.audit()));
+      engines.forEach(engine -> text.add("  engine   " + describe(engine)));
+      print(new Report(status, state.audit(), engines), text);
+      return status.ready() ? ExitCode.DONE : ExitCode.CANNOT_SUCCEED;
+    }
+
+    private static String describe(Audit.Trail trail) {
+      return trail.collector().isEmpty()
+          ? trail.head() + " entries, not forwarded"
+          : "%d entries, %d forwarded to %s%s"
+              .formatted(
+                  trail.head(), trail.forwarded(), trail.collector(), after(trail.problem()));
+    }
+
+    private static String describe(EngineStatus engine) {
+      return "%s (%s), %d uses%s%s"
+          .formatted(
+              engine.name(),
+              engine.kind(),
+              engine.uses(),
+              engine.fingerprint().isEmpty() ? "" : ", fingerprint " + engine.fingerprint(),
+              after(engine.problem()));
+    }
+
+    private static String after(String problem) {
+      return problem.isEmpty() ? "" : ": " + problem;
+    }
+  }
+
+  @Command(
+      name = "unseal",
+      description = {
+        "Ask the ring for the service's root key.",
+        "A service is sealed at every start. Unsealing is a request that needs the approvers of t"
+            + " devices. Exits with 3 if it is refused, 4 if it still waits, and 5 if it failed."
+      })
+  static final class Unseal extends AdminCommand {
+    @Mixin private Wait wait = new Wait();
+
+    @Override
+    ExitCode run(AdminClient service) throws InterruptedException {
+      Status status = Unsealing.follow(service, wait.end());
+      report(this, status);
+      return Unsealing.exit(status);
+    }
+  }
+
+  @Command(name = "seal", description = "Wipe the service's keys from its memory.")
+  static final class Seal extends AdminCommand {
+    @Mixin private Confirmation confirmation = new Confirmation();
+
+    @Override
+    ExitCode run(AdminClient service) throws InterruptedException {
+      confirmation.require(
+          List.of("The service will refuse all calls until the ring's approvers unseal it."),
+          options().isNonInteractive());
+      return report(this, act(service, "seal"));
+    }
+  }
+
+  @Command(name = "start", description = "Let a stopped service serve applications again.")
+  static final class Start extends AdminCommand {
+    @Override
+    ExitCode run(AdminClient service) throws InterruptedException {
+      return report(this, act(service, "start"));
+    }
+  }
+
+  @Command(
+      name = "stop",
+      description = {
+        "Refuse applications at once, but stay unsealed.",
+        "Running calls fail. To let them finish, use quiesce."
+      })
+  static final class Stop extends AdminCommand {
+    @Override
+    ExitCode run(AdminClient service) throws InterruptedException {
+      return report(this, act(service, "stop"));
+    }
+  }
+
+  @Command(name = "quiesce", description = "Refuse new calls, finish the running ones, and stop.")
+  static final class Quiesce extends AdminCommand {
+    @Mixin private Wait wait = new Wait();
+
+    @Override
+    ExitCode run(AdminClient service) throws InterruptedException {
+      long end = wait.end();
+      Status status = act(service, "quiesce");
+      while (Unsealing.is(status, State.QUIESCING) && System.nanoTime() - end < 0) {
+        Thread.sleep(Unsealing.PAUSE_MILLIS);
+        status = service.health();
+      }
+      report(this, status);
+      if (Unsealing.is(status, State.QUIESCING)) {
+        return ExitCode.PENDING;
+      }
+      return Unsealing.is(status, State.RUNNING) ? ExitCode.CANNOT_SUCCEED : ExitCode.DONE;
+    }
+  }
+}
