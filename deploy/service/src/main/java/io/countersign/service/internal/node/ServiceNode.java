@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.guard.BeatOpener;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.service.internal.admin.AdminRoutes;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.audit.AuditSettings;
 import io.countersign.service.internal.http.ServiceApi;
@@ -248,7 +249,8 @@ final class ServiceNode implements AutoCloseable {
               controls,
               audit,
               part.folder(),
-              List.of(),
+              AdminRoutes.routes(
+                  controls, authenticator, audit, part.folder(), url, keys.agreement(), clock),
               clock));
     } catch (IOException e) {
       throw new NodeStopException(NodeExit.UNAVAILABLE, String.valueOf(e.getMessage()), e);

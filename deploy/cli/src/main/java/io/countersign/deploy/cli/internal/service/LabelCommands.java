@@ -97,7 +97,7 @@ final class LabelCommands {
     private @Nullable Path to;
 
     @Option(
-        names = {"-o", "--out"},
+        names = {"-o", "--output"},
         paramLabel = "FILE",
         description = "The new file to write (default: standard output).")
     private String out = OutputFile.STANDARD_OUTPUT;
