@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.deploy.cli.internal.service.Unsealing;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -119,7 +120,7 @@ public final class UpCommand implements Callable<Integer> {
       stages.finish();
       Console.say("ring " + options.ring() + " is up");
       next.forEach(Console::say);
-      int exit = service ? addService(created) : ExitCode.DONE.code();
+      int exit = provideService(created);
       if (options.json()) {
         Console.json(status);
       }
@@ -127,20 +128,21 @@ public final class UpCommand implements Callable<Integer> {
     }
   }
 
-  /** Adds the service. A ring that was just created needs no confirmation of the change. */
-  private int addService(boolean created) throws IOException, InterruptedException {
+  /** Adds and unseals the service, if one is wanted and missing. A ring that was just created needs no confirmation of the change. */
+  private int provideService(boolean created) throws IOException, InterruptedException {
     RingOptions step =
         RingOptions.of(options.home(), options.ring(), created || options.isNonInteractive());
     LocalService local = new LocalService(step);
     if (local.exists()) {
       Console.say(
           "a service is sealed after each start: see 'countersign service status' and 'service unseal'");
-      return ExitCode.DONE.code();
-    }
-    int exit = local.create(wait);
-    if (exit == ExitCode.DONE.code()) {
-      local.introduction().forEach(Console::say);
-    }
+      return ExitCode.DONE.code(); }
+if (!service) { return ExitCode.DONE.code(); }
+int exit = local.create(wait);
+if (exit == ExitCode.DONE.code()) {
+Console.say("asking the ring to unseal the new service; after each later start, run 'countersign service unseal'");
+exit = Unsealing.run(step, LocalService.NODE, wait);
+local.introduction().forEach(Console::say); }
     return exit;
   }
 
