@@ -6,7 +6,11 @@ import static io.countersign.protocol.testing.TestRing.REQUESTER;
 import static io.countersign.protocol.testing.TestRing.VISITOR;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.engine.P256KeyPair;
+import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Jws;
@@ -15,6 +19,7 @@ import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -30,8 +35,10 @@ import io.countersign.protocol.thresholdrsa.FirstSignature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.SecureRandom;
+import java.security.cert.CertificateEncodingException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,6 +47,7 @@ import java.util.stream.Stream;
 /** Makes new {@link PageVectors}. */
 final class FreshVectors {
   private static final SignatureAlgorithm RS256 = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
+  private static final String SERVICE = "crypto";
   private static final String FIRST = "device-1";
   private static final List<String> MACHINES =
       List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2", "agent-3-1", "agent-3-2");
@@ -48,6 +56,7 @@ final class FreshVectors {
   private final TestRing made = TestRing.of(2, 3);
   private final TestPeople people = new TestPeople(made);
   private final Ring ring = made.freshRing();
+  private final IdentitySigner service = freshIdentity();
   private final Instant now = Instant.now();
   private final Map<String, List<String>> histories = new TreeMap<>();
   private final Map<String, PageVectors.Decision> decisions = new TreeMap<>();
@@ -127,7 +136,7 @@ final class FreshVectors {
     texts.add(new TestResharing(made).commit(ring, MAIN));
     AccessPolicy.LocalClass site = new AccessPolicy.LocalClass("site", FIRST, 2, List.of(MAIN));
     RingChange settings =
-        RingChange.of(ring)
+        withService()
             .policy(p -> p.with(new AccessPolicy.Key(MAIN, Map.of(), false, false, true, false)))
             .policy(p -> p.with(new AccessPolicy.Requester(VISITOR, "cy", List.of(MAIN))))
             .policy(p -> p.withClasses(List.of(site)));
@@ -145,6 +154,42 @@ final class FreshVectors {
             "an edit beyond its list", next.replaceFirst("(at..:)\\d\\d", "$199"),
             "a revocation", next)
         .forEach((name, json) -> histories.put(name, plus(texts, byAdmin(json.getBytes(UTF_8)))));
+  }
+
+  /** Returns the change that adds a crypto service, which may use only the main key and its own. */
+  private RingChange withService() {
+    HexFormat hex = HexFormat.of();
+    try (AgreementKey agreement = AgreementKey.fresh()) {
+      String tls = hex.formatHex(TestRing.freshCertificate(SERVICE).getEncoded());
+      String identity = hex.formatHex(service.publicKey().spki());
+      return FurtherKey.of(ring, "root", "unwrap")
+          .addedTo(made, ring, List.of("ada", "bo", "cy"), made.identity(REQUESTER))
+          .put(
+              new RingRecord.PartyEntry(
+                  SERVICE,
+                  "service",
+                  "host:1",
+                  identity,
+                  hex.formatHex(agreement.spki()),
+                  tls,
+                  "",
+                  false))
+          .policy(p -> p.with(new AccessPolicy.Requester(SERVICE, "", List.of(MAIN, "root"))))
+          .policy(
+              p ->
+                  p.services(
+                      all ->
+                          all.with(new Services.Domain("live", false, "root", "", 0))
+                              .with(new Services.Node(SERVICE, "live"))));
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static IdentitySigner freshIdentity() {
+    try (P256KeyPair pair = P256Keys.generate()) {
+      return IdentitySigner.fromPem(pair.pkcs8Pem());
+    }
   }
 
   private void requests() {
@@ -172,6 +217,8 @@ final class FreshVectors {
     altered("one's own request", VISITOR, "cy", REQUESTER, VISITOR);
     altered("a colleague's request", VISITOR, "ada", REQUESTER, VISITOR);
     altered("no right to the key", VISITOR, "ada", "main(.*)operator", "swa$1visitor");
+    altered("a service's request", SERVICE, "ada", REQUESTER, SERVICE);
+    altered("a service at the admin key", SERVICE, "ada", "main(.*)operator", "swa$1" + SERVICE);
   }
 
   private void altered(String name, String signer, String person, String pattern, String with) {
@@ -262,8 +309,8 @@ final class FreshVectors {
 
   private Jws signedBy(String party, String json) {
     String serial = ring.party(party).orElseThrow().serial();
-    return Jws.sign(
-        "ES256", SigningRequest.TYPE, serial, json.getBytes(UTF_8), made.identity(party)::sign);
+    IdentitySigner identity = party.equals(SERVICE) ? service : made.identity(party);
+    return Jws.sign("ES256", SigningRequest.TYPE, serial, json.getBytes(UTF_8), identity::sign);
   }
 
   private String byAdmin(byte[] payload) {

@@ -73,7 +73,7 @@ export class Ring {
   /** @type {View} */
   #view;
 
-  /** For each key, true if it began with other approvers than the admin key. @type {Map<string, boolean>} */
+  /** For each key, true if it signs and began with other approvers than the admin key. @type {Map<string, boolean>} */
   #setApart = new Map();
 
   /** @type {{sequence: number, hash: string, issued: number}[]} from record 0 */
@@ -127,8 +127,9 @@ export class Ring {
     /** @param {string} key */
     const approvers = (key) =>
       [...new Set(view.agents.filter((at) => !this.revokes(at) && at.keys.includes(key)).map((at) => at.name))].sort().join();
-    for (const { name } of view.keys) {
-      if (!this.#setApart.has(name)) this.#setApart.set(name, approvers(name) !== approvers(ADMIN_KEY));
+    for (const { name, purpose } of view.keys) {
+      const apart = purpose !== 'unwrap' && approvers(name) !== approvers(ADMIN_KEY);
+      if (!this.#setApart.has(name)) this.#setApart.set(name, apart);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.ring;
 
-import io.countersign.deploy.cli.internal.service.Unsealing;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -8,6 +7,7 @@ import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.member.LocalService;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.service.Unsealing;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
@@ -128,7 +128,10 @@ public final class UpCommand implements Callable<Integer> {
     }
   }
 
-  /** Adds and unseals the service, if one is wanted and missing. A ring that was just created needs no confirmation of the change. */
+  /**
+   * Adds and unseals the service, if one is wanted and missing. A ring that was just created needs
+   * no confirmation of the change.
+   */
   private int provideService(boolean created) throws IOException, InterruptedException {
     RingOptions step =
         RingOptions.of(options.home(), options.ring(), created || options.isNonInteractive());
@@ -136,13 +139,18 @@ public final class UpCommand implements Callable<Integer> {
     if (local.exists()) {
       Console.say(
           "a service is sealed after each start: see 'countersign service status' and 'service unseal'");
-      return ExitCode.DONE.code(); }
-if (!service) { return ExitCode.DONE.code(); }
-int exit = local.create(wait);
-if (exit == ExitCode.DONE.code()) {
-Console.say("asking the ring to unseal the new service; after each later start, run 'countersign service unseal'");
-exit = Unsealing.run(step, LocalService.NODE, wait);
-local.introduction().forEach(Console::say); }
+      return ExitCode.DONE.code();
+    }
+    if (!service) {
+      return ExitCode.DONE.code();
+    }
+    int exit = local.create(wait);
+    if (exit == ExitCode.DONE.code()) {
+      Console.say(
+          "asking the ring to unseal the new service; after each later start, run 'countersign service unseal'");
+      exit = Unsealing.run(step, LocalService.NODE, wait);
+      local.introduction().forEach(Console::say);
+    }
     return exit;
   }
 
