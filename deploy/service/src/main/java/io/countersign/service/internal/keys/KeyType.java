@@ -15,13 +15,12 @@ public enum KeyType {
   AES_128("AES", 128),
   AES_256("AES", 256),
   HMAC_256("HmacSHA256", 256),
-  HMAC_384("HmacSHA384", 384),
+
   HMAC_512("HmacSHA512", 512),
   EC_P256("EC", 256),
-  EC_P384("EC", 384),
+
   RSA_2048("RSA", 2048),
-  RSA_3072("RSA", 3072),
-  ED25519("Ed25519", 255);
+  RSA_3072("RSA", 3072);
 
   private final String algorithm;
   private final int bits;

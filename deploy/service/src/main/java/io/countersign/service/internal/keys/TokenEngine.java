@@ -32,22 +32,31 @@ final class TokenEngine extends Engine {
   /** Excludes what SunPKCS11's configuration would interpret inside quotation marks. */
   static final Pattern PLAIN_PATH = Pattern.compile("/[^\"\\\\$\\p{Cc}]+");
 
+  /** Only the result of ECDH, which is a generated generic secret, may be read. */
   private static final String CONFIGURATION =
       """
       --name = countersign-engine
       library = "%s"
       slot = %d
-      attributes(*, CKO_SECRET_KEY, *) = {
+      attributes(*, CKO_SECRET_KEY, CKK_AES) = {
         CKA_PRIVATE = true
         CKA_SENSITIVE = true
         CKA_EXTRACTABLE = false
-      }
-      attributes(*, CKO_SECRET_KEY, CKK_AES) = {
         CKA_ENCRYPT = true
         CKA_DECRYPT = true
       }
-      attributes(*, CKO_SECRET_KEY, CKK_GENERIC_SECRET) = {
+      attributes(import, CKO_SECRET_KEY, CKK_GENERIC_SECRET) = {
+        CKA_PRIVATE = true
+        CKA_SENSITIVE = true
+        CKA_EXTRACTABLE = false
         CKA_SIGN = true
+      }
+      attributes(generate, CKO_SECRET_KEY, CKK_GENERIC_SECRET) = {
+        CKA_SENSITIVE = false
+        CKA_EXTRACTABLE = true
+      }
+      attributes(*, CKO_PRIVATE_KEY, CKK_EC) = {
+        CKA_DERIVE = true
       }
       attributes(*, CKO_PRIVATE_KEY, *) = {
         CKA_PRIVATE = true

@@ -13,12 +13,9 @@ import com.nimbusds.jose.crypto.RSAEncrypter;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.RSAKey;
-import com.nimbusds.jose.util.Base64URL;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyPair;
@@ -29,8 +26,6 @@ import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.text.ParseException;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,10 +33,6 @@ import java.util.Optional;
 final class Transfer {
   /** The longest import, in characters. */
   static final int MAX_IMPORT = 16 * 1024;
-
-  private static final int ED25519_LENGTH = 32;
-  private static final String ED25519_PRIVATE = "302e020100300506032b657004220420";
-  private static final String ED25519_PUBLIC = "302a300506032b6570032100";
 
   private Transfer() {}
 
@@ -89,21 +80,14 @@ final class Transfer {
     if (publicKey instanceof ECPublicKey ec) {
       return ecKey(ec, version.uid()).privateKey(privateKey).build();
     }
-    if (publicKey instanceof RSAPublicKey rsa) {
-      return new RSAKey.Builder(rsa).privateKey(privateKey).keyID(version.uid()).build();
-    }
-    return new OctetKeyPair.Builder(Curve.Ed25519, tail(publicKey.getEncoded()))
-        .d(tail(key.secret()))
+    return new RSAKey.Builder((RSAPublicKey) publicKey)
+        .privateKey(privateKey)
         .keyID(version.uid())
         .build();
   }
 
   static ECKey.Builder ecKey(ECPublicKey key, String uid) {
     return new ECKey.Builder(Curve.forECParameterSpec(key.getParams()), key).keyID(uid);
-  }
-
-  private static Base64URL tail(byte[] der) {
-    return Base64URL.encode(Arrays.copyOfRange(der, der.length - ED25519_LENGTH, der.length));
   }
 
   /**
@@ -169,10 +153,8 @@ final class Transfer {
         : bits >= type.bits() && bits <= 1024;
   }
 
-  private static Optional<KeyPair> pair(JWK jwk, KeyType type)
-      throws JOSEException, GeneralSecurityException {
-    if (jwk instanceof ECKey ec
-        && type.name().equals("EC_" + ec.getCurve().getName().replace("-", ""))) {
+  private static Optional<KeyPair> pair(JWK jwk, KeyType type) throws JOSEException {
+    if (jwk instanceof ECKey ec && type == KeyType.EC_P256 && ec.getCurve().equals(Curve.P_256)) {
       return Optional.of(ec.toKeyPair());
     }
     if (jwk instanceof RSAKey rsa && type.algorithm().equals("RSA")) {
@@ -180,29 +162,13 @@ final class Transfer {
           .filter(
               pair -> ((RSAPublicKey) pair.getPublic()).getModulus().bitLength() == type.bits());
     }
-    if (jwk instanceof OctetKeyPair ed && type == KeyType.ED25519) {
-      return Optional.of(
-          new KeyPair(
-              type.decodePublic(Octets.of(prefixed(ED25519_PUBLIC, ed.getDecodedX()))),
-              (PrivateKey) type.decode(prefixed(ED25519_PRIVATE, ed.getDecodedD()))));
-    }
     return Optional.empty();
-  }
-
-  private static byte[] prefixed(String hex, byte[] key) {
-    byte[] prefix = HexFormat.of().parseHex(hex);
-    return ByteBuffer.allocate(prefix.length + ED25519_LENGTH).put(prefix).put(key).array();
   }
 
   private static boolean belongTogether(KeyPair pair, KeyType type)
       throws GeneralSecurityException {
     Signature signature =
-        Signature.getInstance(
-            switch (type.algorithm()) {
-              case "EC" -> "SHA256withECDSA";
-              case "RSA" -> "SHA256withRSA";
-              default -> type.algorithm();
-            });
+        Signature.getInstance(type == KeyType.EC_P256 ? "SHA256withECDSA" : "SHA256withRSA");
     signature.initSign(pair.getPrivate());
     signature.update((byte) 0);
     byte[] signed = signature.sign();

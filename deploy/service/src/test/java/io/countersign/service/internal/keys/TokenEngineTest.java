@@ -6,6 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.protocol.engine.Ci;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.ops.Call;
+import io.countersign.service.internal.ops.Input;
+import io.countersign.service.internal.ops.Operations;
+import io.countersign.service.internal.ops.Result;
+import io.countersign.service.internal.policy.Caller;
+import io.countersign.service.internal.policy.Mechanism;
+import io.countersign.service.internal.policy.Operation;
+import io.countersign.service.internal.policy.Policy;
+import io.countersign.service.internal.policy.PolicyReader;
+import io.countersign.service.internal.policy.Sentence;
 import io.countersign.service.internal.storage.MemoryStorage;
 import io.countersign.service.internal.storage.Storage;
 import java.io.IOException;
@@ -19,10 +29,11 @@ import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.Signature;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import javax.crypto.Mac;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,8 +90,12 @@ class TokenEngineTest {
       assertThatThrownBy(() -> Probes.assertOpens(aes, new byte[40]))
           .isInstanceOf(GeneralSecurityException.class);
       Probes.assertOpens(aes, sealed);
-      Label hmac = TestKeys.label("mac", KeyType.HMAC_256);
-      assertThat(mac(hardware.current(hmac, ""))).isEqualTo(mac(software.current(hmac, "")));
+      for (Mechanism mechanism : Mechanism.values()) {
+        if (!mechanism.isRsa()) { // Generating 3072-bit keys takes seconds.
+          assertInteroperates(mechanism, hardware, software);
+          assertInteroperates(mechanism, software, hardware);
+        }
+      }
       assertSigns(hardware, KeyType.EC_P256, "SHA256withECDSA");
       assertSigns(hardware, KeyType.RSA_2048, "SHA256withRSA");
 
@@ -111,16 +126,39 @@ class TokenEngineTest {
       return handle.use((key, provider) -> Optional.ofNullable(provider)).orElseThrow();
     }
 
-    private static byte[] mac(KeyHandle handle) throws GeneralSecurityException {
-      return handle.use(
-          (key, provider) -> {
-            Mac mac =
-                provider == null
-                    ? Mac.getInstance("HmacSHA256")
-                    : Mac.getInstance("HmacSHA256", provider);
-            mac.init(key);
-            return mac.doFinal(new byte[3]);
-          });
+    private static void assertInteroperates(Mechanism mechanism, KeyServer from, KeyServer to) {
+      List<Operation> ops =
+          switch (mechanism.kind()) {
+            case ENCRYPTION -> List.of(Operation.ENCRYPT, Operation.DECRYPT);
+            case MAC -> List.of(Operation.MAC, Operation.VERIFY_MAC);
+            case SIGNATURE -> List.of(Operation.SIGN, Operation.VERIFY);
+          };
+      byte[] data = {1, 2, 3};
+      for (boolean managed : List.of(true, false)) {
+        Policy policy =
+            PolicyReader.parse(
+                """
+                domain = test, serial = 1, types { t { max-size = 64 } }
+                labels { %4$s { mechanism = %1$s } }
+                rules = [{ who = "local:a", op = %2$s, from = a, to = b, type = t, label = %4$s, managed = %3$s }]
+                """
+                    .formatted(
+                        mechanism, ops, managed, mechanism.toString().toLowerCase(Locale.ROOT)));
+        byte[] made = ((Result.Data) perform(from, policy, ops.get(0), Input.of(data))).bytes();
+        if (mechanism.kind() == Mechanism.Kind.ENCRYPTION) {
+          Result opened = perform(to, policy, ops.get(1), Input.of(made));
+          assertThat(((Result.Data) opened).bytes()).isEqualTo(data);
+        } else {
+          Input input = managed ? Input.of(made) : new Input(data, made, 0, Duration.ZERO);
+          assertThat(((Result.Verdict) perform(to, policy, ops.get(1), input)).valid()).isTrue();
+        }
+      }
+    }
+
+    @SuppressWarnings("NullAway") // No rule names a ring key.
+    private static Result perform(KeyServer keys, Policy policy, Operation op, Input input) {
+      Call call = new Call(policy, Caller.named("local:a"), new Sentence(op, "a", "b", "t"));
+      return new Operations(keys, null).perform(call, input);
     }
 
     private static void assertSigns(KeyServer server, KeyType type, String algorithm)

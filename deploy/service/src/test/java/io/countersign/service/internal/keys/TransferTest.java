@@ -56,7 +56,7 @@ class TransferTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"AES_256", "HMAC_512", "EC_P256", "RSA_2048", "ED25519"})
+  @EnumSource(names = {"AES_256", "HMAC_512", "EC_P256", "RSA_2048"})
   void anExportedKeyImportsAsTheSameKey(KeyType type) throws Exception {
     Label label = TestKeys.label("a", type);
     KeyHandle key = server.current(label, "");
