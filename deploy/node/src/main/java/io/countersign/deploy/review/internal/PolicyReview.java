@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +27,9 @@ public final class PolicyReview {
    * @param before the hash of the old text; empty if there is none
    */
   private record Replacement(String domain, String before, String after) {}
+
+  /** The part of a line that fits beside its margin. It ends at a space if it can. */
+  private static final Pattern ROW = Pattern.compile("(?s)^$|.{1,64}(?: |$)|.{1,64}");
 
   private final List<Replacement> replacements = new ArrayList<>();
 
@@ -127,10 +132,11 @@ public final class PolicyReview {
       }
       for (LineDiff.Line line : hunk) {
         String text = SafeText.line(line.text().replace("\t", "  "), Integer.MAX_VALUE);
-        rows.addAll(
-            Page.rows(
-                "%s %4d %s".formatted(line.sign(), line.number(), text),
-                line.sign() + " ".repeat(10)));
+        String margin = "%s %4d ".formatted(line.sign(), line.number());
+        String continued = line.sign() + " ".repeat(10);
+        for (Matcher row = ROW.matcher(text); row.find(); margin = continued) {
+          rows.addAll(Page.rows(margin + row.group(), continued));
+        }
       }
     }
     return rows.isEmpty() ? "only its line ends change" : String.join("\n", rows);

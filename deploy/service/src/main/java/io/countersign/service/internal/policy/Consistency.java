@@ -37,8 +37,12 @@ public final class Consistency {
       }
       for (Protection side : own.sides()) {
         Use use = Use.of(rule, side);
-        for (Label label : side.labels()) {
-          checkSharing(label, firstUses.computeIfAbsent(label.name(), name -> use), use, findings);
+        List<String> keys =
+            side.ringKey()
+                ? List.of("ring key " + side.key())
+                : side.labels().stream().map(label -> "label " + label.name()).toList();
+        for (String key : keys) {
+          checkSharing(key, firstUses.computeIfAbsent(key, unused -> use), use, findings);
         }
       }
     }
@@ -48,13 +52,13 @@ public final class Consistency {
    * Unmanaged data states no direction or type, so only its key keeps it apart from other data. A
    * caller who may sign unmanaged data could also forge managed data of the same key.
    */
-  private static void checkSharing(Label label, Use first, Use use, Findings findings) {
+  private static void checkSharing(String key, Use first, Use use, Findings findings) {
     boolean managed = first.protection().managed();
     if (managed != use.protection().managed() || (!managed && !first.flow().equals(use.flow()))) {
       findings.add(
           use.line(),
-          "label %s is also used on line %d: unmanaged data needs a label of its own for each direction and type"
-              .formatted(label.name(), first.line()));
+          "%s is also used on line %d: unmanaged data needs a key of its own for each direction and type"
+              .formatted(key, first.line()));
     }
   }
 

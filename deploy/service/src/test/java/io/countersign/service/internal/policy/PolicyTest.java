@@ -176,6 +176,14 @@ class PolicyTest {
   }
 
   @Test
+  void aRingKeyThatSignsBareDataCouldForgeManagedData() {
+    String rule = "{ who = billing, op = sign, from = a, to = b, ring-key = main, type = ";
+    String rules = "rules = [" + rule + "order }, " + rule + "invoice, managed = false }";
+    assertThatThrownBy(() -> PolicyReader.parse(TEXT.replace("rules = [", rules)))
+        .hasMessageContaining("ring key main is also used on line 10");
+  }
+
+  @Test
   void aDenialIsExplainedByTheClosestRules() {
     assertThat(
             Explanation.of(POLICY, BILLING, invoice(Operation.DECRYPT, "billing", "archive"))
