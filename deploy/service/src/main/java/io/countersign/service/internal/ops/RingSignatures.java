@@ -81,13 +81,16 @@ public final class RingSignatures {
     Message message = Message.of(call, side.mechanism(), uid(side.key()), clear);
     ToBeSigned toBeSigned =
         read(call.caller().name() + ": " + call.sentence(), algorithm(side.mechanism()), message);
-    Tickets.Ticket ticket =
-        tickets.admit(ticket(call, message, toBeSigned, payload.length > 0), payload);
+    Tickets.Ticket fresh = ticket(call, message, toBeSigned, payload.length > 0);
+    Tickets.Ticket ticket = tickets.admit(fresh, payload);
     call.requested(ticket.id());
     try {
       return outcome(
           ticket, () -> requester.submit(ticket.request(), toBeSigned.content(), patience));
     } catch (ClientException e) {
+      if (ticket.equals(fresh) && e.status() / 100 == 4 && !e.transientFailure()) {
+        tickets.close(ticket); // Never accepted, so it holds no approvals.
+      }
       throw failure(e, ticket);
     }
   }
