@@ -6,6 +6,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.ceremony.PlanOutput;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.KeyDealing;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.UnlockOption;

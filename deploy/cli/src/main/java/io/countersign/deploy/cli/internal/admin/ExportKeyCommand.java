@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.admin;
 
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.change.WaitingNote;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;

@@ -12,6 +12,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.cli.internal.terminal.StdinWatcher;

@@ -8,6 +8,7 @@ import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Plan;

@@ -14,6 +14,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.member.DeviceJoin;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.Endpoint;

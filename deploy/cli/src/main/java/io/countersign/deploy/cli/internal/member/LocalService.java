@@ -4,7 +4,6 @@ import io.countersign.client.internal.Attachments;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
@@ -67,7 +66,7 @@ public final class LocalService {
       Ring now = updater.ring();
       ServiceOptions service =
           ServiceOptions.withKeys(
-              Names.activeKeys(now).stream().filter(LocalPlan.MAIN::equals).toList());
+              ServiceOptions.hasKey(now, LocalPlan.MAIN) ? List.of(LocalPlan.MAIN) : List.of());
       List<JoinRequest> requests =
           List.of(Handover.localRequest(now, options.home(), NODE, Role.SERVICE));
       createUser();

@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.deploy.cli.internal.admin.KeyDealing;
+import io.countersign.deploy.cli.internal.change.KeyDealing;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.evidence.AccessPolicy;

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.deploy.cli.internal.policy.Names;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
@@ -61,17 +62,20 @@ final class ServiceOptions {
     if (known.isEmpty()) {
       String key = unwrapKey.isEmpty() ? "unwrap-" + name : unwrapKey;
       if (!Name.isValid(name) || !Name.isValid(key)) {
-        throw Names.mistake(
+        throw new CommandFailure(
+            ExitCode.LOCAL,
             "the names of a domain and its unwrap key have 1 to 32 of a-z, 0-9 and '-', got '%s' and '%s'"
                 .formatted(Name.printable(name), Name.printable(key)));
       }
       return new Services.Domain(name, test, key, "", 0);
     }
     if (test && !known.get().test()) {
-      throw Names.refused(name + " is a live domain, and stays one: choose another --domain");
+      throw new CommandFailure(
+          ExitCode.REFUSED, name + " is a live domain, and stays one: choose another --domain");
     }
     if (!unwrapKey.isEmpty() && !unwrapKey.equals(known.get().unwrapKey())) {
-      throw Names.refused(
+      throw new CommandFailure(
+          ExitCode.REFUSED,
           "the domain %s keeps its unwrap key %s: leave out --unwrap-key"
               .formatted(name, known.get().unwrapKey()));
     }
@@ -87,15 +91,30 @@ final class ServiceOptions {
                 .limit(1)
                 .flatMap(other -> ring.policy().requester(other.name()).stream())
                 .flatMap(rights -> rights.keys().stream())
-            : Names.keys(ring, keys).stream();
+            : keys.stream().map(key -> known(ring, key.strip()));
     return Stream.concat(signing, Stream.of(joined.unwrapKey())).distinct().sorted().toList();
+  }
+
+  private static String known(Ring ring, String key) {
+    if (!hasKey(ring, key)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "ring %s has no key '%s': see 'countersign admin members'"
+              .formatted(ring.name(), Name.printable(key)));
+    }
+    return key;
+  }
+
+  static boolean hasKey(Ring ring, String key) {
+    return ring.key(key).filter(one -> !one.deleted()).isPresent();
   }
 
   /** Refuses unless the ring has the domain's unwrap key. */
   void requireUnwrapKey(Ring ring) {
     String key = domain(ring).unwrapKey();
     if (ring.key(key).filter(one -> !one.deleted() && one.record().unwraps()).isEmpty()) {
-      throw Names.refused(
+      throw new CommandFailure(
+          ExitCode.REFUSED,
           "the ring has no key %s of purpose unwrap: add it with 'countersign admin add-key', or name another with --unwrap-key"
               .formatted(key));
     }
@@ -110,7 +129,8 @@ final class ServiceOptions {
     if (ring.party(service).isPresent()) {
       String has = ring.services().domainOf(service).orElseThrow().name();
       if (!domain.isEmpty() && !domain.equals(has)) {
-        throw Names.refused(
+        throw new CommandFailure(
+            ExitCode.REFUSED,
             service + " stays in the domain " + has + ": add a service with another name");
       }
       return;

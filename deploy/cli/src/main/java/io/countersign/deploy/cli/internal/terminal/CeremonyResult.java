@@ -1,11 +1,9 @@
-package io.countersign.deploy.cli.internal.ceremony;
+package io.countersign.deploy.cli.internal.terminal;
 
 import io.countersign.deploy.ceremony.Records;
 import io.countersign.deploy.ceremony.RoomScript;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
@@ -26,7 +24,7 @@ public final class CeremonyResult {
   private CeremonyResult() {}
 
   /** Prints what the ceremony created, and the next command to run. */
-  static void report(Path home, Plan plan, boolean json) {
+  public static void report(Path home, Plan plan, boolean json) {
     Path records = Records.folder(home, plan);
     if (json) {
       Map<String, Object> result = new LinkedHashMap<>();
@@ -50,7 +48,7 @@ public final class CeremonyResult {
   }
 
   /** Returns what to tell the organizer about the approvers of a new ring. */
-  static List<String> advice(Path home, Plan plan) {
+  public static List<String> advice(Path home, Plan plan) {
     List<String> lines = new ArrayList<>(RoomScript.warnings(plan));
     if (!PlanAccess.of(plan).policy().people().isEmpty()) {
       lines.add(

@@ -1,6 +1,5 @@
-package io.countersign.deploy.cli.internal.admin;
+package io.countersign.deploy.cli.internal.change;
 
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.local.PrivateFiles;
@@ -13,7 +12,7 @@ import java.util.Optional;
  * One line that a command keeps while its change waits for approval, such as the certificate that
  * it generated. With it, the repeated command asks for the same record.
  */
-final class WaitingNote {
+public final class WaitingNote {
   private static final int MAX_CHARS = 64 * 1024;
 
   private final Path file;
@@ -23,21 +22,21 @@ final class WaitingNote {
    *
    * @param subject what the command was asked to do, fit for a file name
    */
-  WaitingNote(RecordFolder own, String subject) {
+  public WaitingNote(RecordFolder own, String subject) {
     this.file = own.path().resolve("waiting-" + subject + ".txt");
   }
 
-  Optional<String> read() throws IOException {
+  public Optional<String> read() throws IOException {
     return Files.exists(file) ? Optional.of(TextFile.line(file, MAX_CHARS)) : Optional.empty();
   }
 
-  void write(String line) throws IOException {
+  public void write(String line) throws IOException {
     PrivateFiles.folder(file.resolveSibling(""));
     PrivateFiles.replace(file, line + "\n");
   }
 
   /** Removes the note unless the command is to be repeated, and returns the exit code. */
-  int endWith(int exit) throws IOException {
+  public int endWith(int exit) throws IOException {
     if (!RingUpdater.isUnfinished(exit)) {
       Files.deleteIfExists(file);
     }

@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.admin;
+package io.countersign.deploy.cli.internal.change;
 
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.local.PrivateFiles;

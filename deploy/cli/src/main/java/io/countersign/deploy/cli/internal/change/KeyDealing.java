@@ -1,11 +1,10 @@
-package io.countersign.deploy.cli.internal.admin;
+package io.countersign.deploy.cli.internal.change;
 
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.ceremony.CeremonyResult;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Outcome;
@@ -43,7 +42,7 @@ public final class KeyDealing {
   /**
    * @param file the description of the keys
    */
-  KeyDealing(RingUpdater updater, FurtherKeys further, Path file) throws IOException {
+  public KeyDealing(RingUpdater updater, FurtherKeys further, Path file) throws IOException {
     this.updater = updater;
     this.further = further;
     this.file = file;
@@ -82,7 +81,7 @@ public final class KeyDealing {
   }
 
   /** Returns the names of the keys, if an earlier run has added them all. */
-  Optional<List<String>> added() throws IOException {
+  public Optional<List<String>> added() throws IOException {
     return before.namesIn(updater.ring());
   }
 
@@ -124,7 +123,7 @@ public final class KeyDealing {
   }
 
   /** Requires the record version that a key's purposes need. */
-  static void requireVersion(String key, Purposes purposes, RingUpdater updater)
+  public static void requireVersion(String key, Purposes purposes, RingUpdater updater)
       throws IOException, InterruptedException {
     updater.requireVersion(
         purposes.contains(Purposes.UNWRAP) ? AccessPolicy.RECORD_VERSION : purposes.recordVersion(),
@@ -134,7 +133,8 @@ public final class KeyDealing {
   /**
    * Rejects a plan whose keys would not fit in the configuration record, before any share is dealt.
    */
-  static Plan checked(Plan plan, RingUpdater updater) throws IOException, InterruptedException {
+  public static Plan checked(Plan plan, RingUpdater updater)
+      throws IOException, InterruptedException {
     Ring ring = updater.ring();
     List<PlanKey> added =
         plan.keys().stream().filter(key -> !key.name().equals(RingRecord.SWA)).toList();
