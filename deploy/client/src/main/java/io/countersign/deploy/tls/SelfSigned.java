@@ -109,8 +109,7 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
           new ExtendedKeyUsage(
               new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
       // For ordinary TLS clients, which are given this certificate and check its host name.
-      GeneralNamesBuilder names =
-          new GeneralNamesBuilder().addName(new GeneralName(GeneralName.dNSName, name));
+      GeneralNamesBuilder names = new GeneralNamesBuilder().addName(alternativeName(name));
       hosts.stream()
           .filter(host -> !host.equals(name))
           .forEach(host -> names.addName(alternativeName(host)));
