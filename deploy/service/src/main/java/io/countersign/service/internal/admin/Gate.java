@@ -4,7 +4,6 @@ import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.logon.Authenticator;
@@ -143,35 +142,21 @@ final class Gate {
     return audited(caller, "sign-out", call, Map::of);
   }
 
-  /**
-   * A requester that may use the ring's admin key has every role, unless the policy gives it some.
-   * So a service without a usable policy can still be operated.
-   */
+  /** Without a policy nobody has a role, but requesters can still see why. */
   private Set<Role> rolesOf(Caller caller) {
-    if (!caller.name().startsWith(REQUESTER)) {
-      return life.policy().rolesOf(caller);
-    }
-    Set<Role> named;
     try {
-      named = life.policy().rolesOf(caller);
+      return life.policy().rolesOf(caller);
     } catch (ServiceException noPolicy) {
-      return administers(caller) ? EnumSet.of(Role.OPERATOR) : Set.of();
+      if (caller.name().startsWith(REQUESTER)) {
+        return Set.of();
+      }
+      throw noPolicy;
     }
-    return named.isEmpty() && administers(caller) ? EnumSet.allOf(Role.class) : named;
-  }
-
-  private boolean administers(Caller requester) {
-    Ring ring = life.ring();
-    return ring.policy().requesters().stream()
-        .anyMatch(
-            entry ->
-                requester.name().equals(REQUESTER + entry.name())
-                    && entry.keys().contains(ring.swa().name()));
   }
 
   private static ServiceException lacks(Caller caller, Set<Role> roles) {
     return ServiceException.denied(
-        "%s needs the role %s: see 'roles' in the service's policy"
+        "%s needs the role %s: add it to 'roles' in the policy, with 'countersign admin policy'"
             .formatted(
                 caller.name(),
                 roles.stream().map(Role::toString).collect(Collectors.joining(" or "))));

@@ -22,4 +22,12 @@ public final class ExamplePolicy {
       throw new UncheckedIOException(e);
     }
   }
+
+  /** Returns the text in which a requester of the ring also has the roles of {@link #USER}. */
+  public static String text(String domain, String ringKey, String requester) {
+    String text = text(domain, ringKey);
+    int roles = text.indexOf("\nroles {");
+    return text.substring(0, roles)
+        + text.substring(roles).replace(USER, USER + "\", \"ring:" + requester);
+  }
 }

@@ -90,7 +90,8 @@ public final class LocalService {
     if (!domain.policyHash().isEmpty()) {
       return domain;
     }
-    String text = ExamplePolicy.text(domain.name(), LocalPlan.MAIN);
+    String text =
+        ExamplePolicy.text(domain.name(), LocalPlan.MAIN, updater.session().config().requester());
     if (Files.notExists(policyFile())) {
       PrivateFiles.create(policyFile(), text);
     }
