@@ -13,11 +13,10 @@ import com.unboundid.ldap.sdk.SearchResultEntry;
 import com.unboundid.ldap.sdk.SearchScope;
 import com.unboundid.ldap.sdk.extensions.StartTLSExtendedRequest;
 import com.unboundid.util.ssl.HostNameSSLSocketVerifier;
+import io.countersign.deploy.tls.AnchoredTls;
 import io.countersign.deploy.tls.Secrets;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,9 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import javax.net.SocketFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Checks a password by a simple bind (RFC 4513), on a connection of its own. Names enter DNs and
@@ -163,18 +160,6 @@ final class LdapModule implements PasswordModule {
   }
 
   private SSLSocketFactory tls() throws GeneralSecurityException, IOException {
-    if (settings.authorities().isEmpty()) {
-      return SSLContext.getDefault().getSocketFactory();
-    }
-    KeyStore anchors = KeyStore.getInstance("PKCS12");
-    anchors.load(null, null);
-    for (X509Certificate authority : settings.authorities()) {
-      anchors.setCertificateEntry("ca-" + anchors.size(), authority);
-    }
-    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(anchors);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, trust.getTrustManagers(), null);
-    return context.getSocketFactory();
+    return AnchoredTls.client(settings.authorities()).getSocketFactory();
   }
 }
