@@ -1,0 +1,203 @@
+package io.countersign.service.internal.audit;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.deploy.config.ConfigBlocks;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.node.LogOwners;
+import io.countersign.deploy.web.internal.WebCertificate;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.engine.P256KeyPair;
+import io.countersign.protocol.engine.P256Keys;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.log.FileLogStore;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.service.internal.ServiceException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AuditTest {
+  private static final Clock CLOCK = Clock.systemUTC();
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+  @TempDir Path folder;
+  private NodeLog log;
+
+  /** The log starts a new file every few entries. */
+  @BeforeEach
+  void create() throws IOException {
+    FileLogStore.createFolder(logFolder());
+    try (P256KeyPair pair = P256Keys.generate()) {
+      var owner = LogOwners.of("one", IdentitySigner.fromPem(pair.pkcs8Pem()));
+      log = NodeLog.create(FileLogStore.open(logFolder()), owner, CLOCK, 1000);
+    }
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    log.close();
+  }
+
+  private Path logFolder() {
+    return folder.resolve("log");
+  }
+
+  private Audit start() {
+    return Audit.start(log, logFolder(), folder, "one", AuditSettings.LOCAL, CLOCK);
+  }
+
+  private void write(int entries) throws IOException {
+    for (int i = 0; i < entries; i++) {
+      log.commit(List.of(LogEntry.of("call", Map.of("caller", "local:\u00e4\n12 <110>"))));
+    }
+  }
+
+  private Forwarder forwarder(Collector to) {
+    return new Forwarder(new Segments(logFolder()), folder.resolve("syslog.json"), to, "one");
+  }
+
+  private static Collector plain(ServerSocket server) {
+    Endpoint address = new Endpoint(LOOPBACK.getHostAddress(), server.getLocalPort());
+    return new Collector(address, false, List.of(), Optional.empty());
+  }
+
+  /** Forwards to a collector that reads or drops each connection, and returns what it read. */
+  private List<Long> deliver(ServerSocket server, Forwarder forwarder, boolean drops)
+      throws InterruptedException, IOException {
+    StringBuilder received = new StringBuilder();
+    Thread collector =
+        new Thread(
+            () -> {
+              while (!server.isClosed()) {
+                try (Socket socket = server.accept()) {
+                  if (drops) {
+                    socket.setSoLinger(true, 0);
+                  } else {
+                    received.append(new String(socket.getInputStream().readAllBytes(), US_ASCII));
+                  }
+                } catch (IOException e) {
+                  // The server was closed, or the client refused its certificate.
+                }
+              }
+            });
+    collector.start();
+    try (server) {
+      forwarder.forward(log.head().n());
+    }
+    collector.join();
+    List<Long> numbers = new ArrayList<>();
+    for (int at = 0; at < received.length(); ) {
+      int start = received.indexOf(" ", at) + 1;
+      at = start + Integer.parseInt(received.substring(at, start - 1));
+      String[] fields = received.substring(start, at).split(" ", 8);
+      LogRecord entry = LogRecord.ofLine(fields[7]);
+      assertThat(fields)
+          .startsWith("<110>1")
+          .containsSequence("one", "countersign", "-", entry.kind(), "-");
+      numbers.add(entry.n());
+    }
+    return numbers;
+  }
+
+  /** Each call has a new forwarder, as after a restart. */
+  private List<Long> deliver(boolean drops) throws Exception {
+    ServerSocket server = new ServerSocket(0, 5, LOOPBACK);
+    return deliver(server, forwarder(plain(server)), drops);
+  }
+
+  private List<Long> from(long first) {
+    return LongStream.rangeClosed(first, log.head().n()).boxed().toList();
+  }
+
+  @Test
+  void entriesWaitForTheCollectorAcrossRestartsAndFiles() throws Exception {
+    write(2);
+    assertThat(deliver(false)).isEqualTo(from(1));
+    long next = log.head().n() + 1;
+    write(5);
+    assertThat(deliver(true)).isEmpty();
+
+    assertThat(deliver(false)).isEqualTo(from(next));
+    assertThat(deliver(false)).isEmpty();
+    Path cursor = folder.resolve("syslog.json");
+    Files.writeString(cursor, Files.readString(cursor).replace("rint\":\"", "rint\":\"0"));
+    assertThat(deliver(false)).as("the cursor of another log").isEqualTo(from(1));
+  }
+
+  @Test
+  void aCollectorOverTlsNeedsACertificateOfTheConfiguredAuthority() throws Exception {
+    Path passphrase = folder.resolve("passphrase");
+    DurableFiles.create(passphrase, "a test passphrase".getBytes(UTF_8));
+    var tls = WebCertificate.generated(folder, "127.0.0.1", passphrase, CLOCK).get();
+    for (String trust : List.of("", "ca-file = tls.pem")) {
+      ServerSocket server = tls.getServerSocketFactory().createServerSocket(0, 5, LOOPBACK);
+      String block =
+          "syslog { host = \"127.0.0.1\", port = %d\n%s }".formatted(server.getLocalPort(), trust);
+      AuditSettings settings = ConfigBlocks.read("audit", block, folder, AuditSettings::read);
+      Forwarder forwarder = forwarder(settings.collector().orElseThrow());
+
+      assertThat(deliver(server, forwarder, false))
+          .isEqualTo(trust.isEmpty() ? List.of() : from(1));
+      assertThat(forwarder.trail(0).problem().isEmpty()).isEqualTo(!trust.isEmpty());
+    }
+  }
+
+  @Test
+  void callsAreLoggedAndMeteredAndNoneSucceedsWithoutTheLog() throws Exception {
+    Audit audit = start();
+    IntStream.range(0, 50)
+        .mapToObj(
+            i ->
+                audit.call(
+                    "local:a",
+                    "encrypt",
+                    i < 48 ? Audit.OK : "denied",
+                    10,
+                    Map.of("type", "x".repeat(100_000))))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    assertThat(audit.tail(49)).hasSize(49).allMatch(line -> line.length() < 500);
+    assertThat(audit.tail(3).stream().map(line -> LogRecord.ofLine(line).text("outcome")))
+        .containsExactly("denied", "denied", "ok");
+    assertThat(audit.usage().lines())
+        .containsExactly(new Usage.Line("local:a", "encrypt", 50, 2, 500));
+    audit.close();
+    assertThatThrownBy(() -> audit.write(LogEntry.of("call", Map.of())))
+        .isInstanceOf(ServiceException.class);
+  }
+
+  @Test
+  void strangersAreCountedButCannotFillTheLog() throws Exception {
+    Audit audit = start();
+    for (int i = 0; i < 10_000; i++) {
+      audit.stranger(LOOPBACK, "logon", "wrong");
+    }
+    audit.close();
+
+    List<String> lines = audit.tail(1000);
+    assertThat(lines).filteredOn(line -> line.contains("call-refused")).hasSize(10);
+    assertThat(lines.get(0)).contains("logon:wrong=9990");
+  }
+}
