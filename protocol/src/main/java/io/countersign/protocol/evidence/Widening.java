@@ -261,7 +261,15 @@ final class Widening {
       parties.add(agent.device());
       parties.add(agent.node());
     }
-    Roster.of(after).requesters(key).forEach(party -> parties.add(party.name()));
+    Services services = after.policy().services();
+    for (RingRecord.PartyEntry requester : Roster.of(after).requesters(key)) {
+      parties.add(requester.name());
+      // Every service of a domain can ask for its root key, and so issue the tokens of the others.
+      services.nodes().stream()
+          .filter(
+              node -> services.nodes().contains(new Services.Node(requester.name(), node.domain())))
+          .forEach(node -> parties.add(node.name()));
+    }
     for (Custody.Copy copy : after.policy().custody().copies()) {
       noteIf(
           (parties.contains(copy.party()) || isNamedByRule(copy.party()))

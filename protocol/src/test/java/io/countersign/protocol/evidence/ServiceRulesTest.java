@@ -190,6 +190,29 @@ class ServiceRulesTest {
     assertThat(reasons(service(ring, "two", TEST.withPolicy(HASH, 1), "u2"))).isEmpty();
   }
 
+  @Test
+  void theOwnersOfARingKeyConsentToABackupOfAnyServiceOfItsDomain() throws Exception {
+    take(ring, service(ring, "two", LIVE, "u1"));
+    take(
+        ring,
+        service(ring, "apart", TEST, "u2")
+            .policy(
+                p -> p.with(new AccessPolicy.Key("main", Map.of(), false, false, false, true))));
+
+    assertThat(reasons(backup("two"))).containsExactly("custodians get a backup of two");
+    assertThat(reasons(backup("apart"))).isEmpty();
+  }
+
+  private RingChange backup(String party) {
+    List<Custody.Custodian> custodians =
+        List.of(
+            new Custody.Custodian("kim", PeopleRingFixture.freshKey()),
+            new Custody.Custodian("lee", PeopleRingFixture.freshKey()));
+    Custody.Copy copy =
+        new Custody.Copy("b1", party, Custody.Copy.BACKUP, 2, custodians, List.of());
+    return RingChange.of(ring).custody(custody -> custody.with(copy));
+  }
+
   private List<String> reasons(RingChange change) {
     return OwnerConsent.needed(ring, change.configuration(Instant.now())).stream()
         .flatMap(consent -> consent.reasons().stream())
