@@ -38,6 +38,7 @@ public record ConfigurationDiff(List<Change> changes) {
     }
     changes.addAll(Consequences.between(before, after));
     changes.addAll(CustodyNotes.between(before, after));
+    changes.addAll(ServiceNotes.between(before, after));
     return new ConfigurationDiff(changes);
   }
 
