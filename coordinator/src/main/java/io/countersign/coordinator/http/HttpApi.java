@@ -118,7 +118,7 @@ public final class HttpApi {
       return !ClientIdentity.hasCertificate(request)
           && (answer == null
               || answer.status().isFailure()
-              || Routes.isChallenge(request)
+              || Routes.isPublic(request)
               || (SealedRoutes.isSealed(request)
                   && answer.getAttribute(SealedRoutes.CARD).isEmpty()));
     }

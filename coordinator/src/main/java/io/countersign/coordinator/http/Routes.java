@@ -46,6 +46,7 @@ import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.sealed.SealedRecipient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,6 +55,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -86,6 +88,9 @@ final class Routes {
 
   /** Paths that a card may call by itself, by the segment after {@code v1}. */
   private static final Set<String> FOR_CARDS = Set.of("inbox", "records", "attachments");
+
+  private static final Set<List<String>> PUBLIC =
+      Set.of(List.of("v1", "challenge"), List.of("v1", "revoked-services"));
 
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
 
@@ -212,27 +217,42 @@ final class Routes {
       return false;
     }
     List<String> path = segments(request);
-    return isChallenge(request)
+    return isPublic(request)
         || (path.size() > 1
             && path.get(0).equals("v1")
             && FOR_CARDS.contains(path.get(1))
             && request.getHeader(AgentCalls.HEADER).isPresent());
   }
 
-  /** Returns true for the one call that needs no credentials. */
-  static boolean isChallenge(HttpRequest request) {
+  /** Returns true for the calls that need no credentials. */
+  static boolean isPublic(HttpRequest request) {
     return request.method().equals(HttpMethods.GET)
         && request.entity().isKnownEmpty()
-        && segments(request).equals(List.of("v1", "challenge"));
+        && PUBLIC.contains(segments(request));
   }
 
   private Route byCard(HttpRequest request, Accounting accounting) {
-    if (isChallenge(request)) {
-      return complete(inbox.challenge());
+    if (isPublic(request)) {
+      return complete(
+          segments(request).contains("challenge") ? inbox.challenge() : revokedServices());
     }
     String card = calls.cardHolder(request);
     return handleExceptions(
         problems(request, () -> card), () -> cardRoutes(request, card, accounting));
+  }
+
+  /** Lists the identity keys that services have lost, so that they can learn of it and seal. */
+  private HttpResponse revokedServices() {
+    List<String> serials =
+        ring.parties(Role.SERVICE).stream()
+            .flatMap(
+                now ->
+                    ring.history(now.name()).stream()
+                        .map(Ring.Party::serial)
+                        .filter(serial -> now.revoked() || !serial.equals(now.serial())))
+            .distinct()
+            .toList();
+    return ok(Map.of("serials", serials));
   }
 
   private Route cardRoutes(HttpRequest request, String card, Accounting accounting) {
@@ -285,6 +305,7 @@ final class Routes {
         pathPrefix(
             "keys", () -> pathPrefix(segment(), name -> keyRoutes(request, requester, name))),
         path("challenge", () -> get(() -> complete(inbox.challenge()))),
+        path("revoked-services", () -> get(() -> complete(revokedServices()))),
         path("formats", () -> onGet(this::formats)),
         path(
             "locks",

@@ -107,7 +107,9 @@ final class ServiceNode implements AutoCloseable {
             silence,
             attempt -> daemon(() -> unsealer.run(attempt)).start());
 
-    Upkeep upkeep = new Upkeep(keys, access, policy, roots, stages, audit::write);
+    RevocationWatch revocation =
+        new RevocationWatch(ring, keys.identity().publicKey().serial(), addresses(), clock);
+    Upkeep upkeep = new Upkeep(keys, access, revocation, policy, roots, stages, audit::write);
     upkeep.begin();
     ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(ServiceNode::daemon);
@@ -166,18 +168,22 @@ final class ServiceNode implements AutoCloseable {
    * their folder, once they are in its log.
    */
   private RingAccess access() {
-    Map<String, String> addresses = new LinkedHashMap<>();
-    part.api()
-        .forEach(
-            one -> addresses.put(one.name(), Moves.port(ring, one.name(), one.api()).toString()));
     return new RingAccess(
         part.folder(),
         config.node(),
-        addresses,
+        addresses(),
         ring.snapshot(),
         new RecordFiles(config.recordFile()),
         keys.tls(),
         keys.identity());
+  }
+
+  private Map<String, String> addresses() {
+    Map<String, String> addresses = new LinkedHashMap<>();
+    part.api()
+        .forEach(
+            one -> addresses.put(one.name(), Moves.port(ring, one.name(), one.api()).toString()));
+    return addresses;
   }
 
   /** Returns the source of the reason why the service must be sealed. */

@@ -24,8 +24,11 @@ import org.slf4j.LoggerFactory;
 final class Upkeep {
   private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
 
+  private static final int REVOCATION_ROUNDS = 3;
+
   private final NodeKeys keys;
   private final RingAccess access;
+  private final RevocationWatch revocation;
   private final Attachments attachments;
   private final PolicyInForce policy;
   private final RootKeys roots;
@@ -34,6 +37,7 @@ final class Upkeep {
   private final Map<String, String> problems = new HashMap<>();
   private @Nullable Settled settled;
   private long offered;
+  private long rounds;
 
   /** The keys are prepared for this record and policy. */
   private record Settled(Unsealed unsealed, long record, Optional<Policy> policy) {}
@@ -46,12 +50,14 @@ final class Upkeep {
   Upkeep(
       NodeKeys keys,
       RingAccess access,
+      RevocationWatch revocation,
       PolicyInForce policy,
       RootKeys roots,
       Stages<Unsealed> stages,
       Consumer<LogEntry> log) {
     this.keys = keys;
     this.access = access;
+    this.revocation = revocation;
     this.attachments = new Attachments(access.coordinators());
     this.policy = policy;
     this.roots = roots;
@@ -72,6 +78,15 @@ final class Upkeep {
     attempt("load the policy", () -> policy.update(attachments::get));
     attempt("prepare the keys", () -> stages.findKeys().ifPresent(this::prepare));
     attempt("offer the policy to the coordinator", this::offerPolicy);
+    if (++rounds % REVOCATION_ROUNDS == 0) {
+      attempt("ask about its revocation", this::sealIfRevoked);
+    }
+  }
+
+  private void sealIfRevoked() throws InterruptedException {
+    if (stages.view().state() != State.SEALED && revocation.isRevoked()) {
+      stages.seal("a coordinator reports that the ring has revoked or replaced this service");
+    }
   }
 
   /** Logs and applies the records in the node's folder, whoever put them there. */

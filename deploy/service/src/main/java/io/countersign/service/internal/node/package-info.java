@@ -7,7 +7,7 @@
  *   <li>{@code Unsealer} has the ring open a capsule of {@code RootKeys}, which yields {@code
  *       Unsealed}.
  *   <li>{@code Upkeep} follows the records and the {@code PolicyInForce}; {@code HeartbeatGuard}
- *       the heartbeats.
+ *       the heartbeats; {@code RevocationWatch} its own revocation.
  * </ul>
  */
 @NullMarked
