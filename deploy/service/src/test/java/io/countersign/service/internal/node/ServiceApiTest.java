@@ -1,0 +1,239 @@
+package io.countersign.service.internal.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.client.internal.RingAccess;
+import io.countersign.deploy.config.ConfigBlocks;
+import io.countersign.deploy.config.internal.RecordFiles;
+import io.countersign.deploy.node.LogOwners;
+import io.countersign.deploy.tls.TlsKeys;
+import io.countersign.deploy.tls.UnjudgedTls;
+import io.countersign.deploy.web.internal.WebCertificate;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.service.internal.audit.Audit;
+import io.countersign.service.internal.audit.AuditSettings;
+import io.countersign.service.internal.http.ServiceApi;
+import io.countersign.service.internal.keys.KeyServer;
+import io.countersign.service.internal.keys.TestKeys;
+import io.countersign.service.internal.logon.Authenticator;
+import io.countersign.service.internal.logon.Logon;
+import io.countersign.service.internal.logon.LogonConfig;
+import io.countersign.service.internal.logon.UserFile;
+import io.countersign.service.internal.ops.Operations;
+import io.countersign.service.internal.ops.RingSignatures;
+import io.countersign.service.internal.policy.ExamplePolicy;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ServiceApiTest {
+  private static final Clock CLOCK = Clock.systemUTC();
+  private static final String PASSWORD = "a test password";
+  private static final String SENTENCE = "'from':'billing','to':'archive','type':'invoice'";
+  private static final String BACKUP = "&from=billing&to=archive&type=backup";
+
+  private final HttpClient http = HttpClient.newBuilder().sslContext(UnjudgedTls.client()).build();
+  private Path folder;
+  private Audit audit;
+  private Controls controls;
+  private ServiceApi api;
+  private String token = "none";
+
+  @BeforeAll
+  void start(@TempDir Path temporary) throws Exception {
+    folder = temporary;
+    ServiceRing made = new ServiceRing();
+    IdentitySigner identity = made.enrol("one");
+    Path log = folder.resolve("log");
+    NodeLog created = NodeLog.create(log, LogOwners.of("one", identity), CLOCK);
+    audit = Audit.start(created, log, folder, "one", AuditSettings.LOCAL, CLOCK);
+    String text = ExamplePolicy.text("trial", "main");
+    PolicyInForce policy =
+        new PolicyInForce(() -> ServiceRing.naming(text, 1), folder, audit::write);
+    policy.update(hash -> Optional.of(ServiceRing.bytes(text)));
+
+    UserFile.put(folder.resolve("users"), "demo", PASSWORD.toCharArray(), Set.of());
+    LogonConfig users =
+        ConfigBlocks.read("logon", "local.users-file = users", folder, LogonConfig::read);
+    Path passphrase = folder.resolve("passphrase");
+    DurableFiles.create(passphrase, PASSWORD.getBytes(UTF_8));
+    WebCertificate certificate = WebCertificate.generated(folder, "127.0.0.1", passphrase, CLOCK);
+    TlsKeys tls = TlsKeys.read(folder.resolve("tls.p12"), passphrase);
+    RingAccess access =
+        new RingAccess(folder, "one", Map.of(), made.ring, new RecordFiles(log), tls, identity);
+    KeyServer keys = TestKeys.open();
+    Authenticator authenticator = new Authenticator(users, any -> Optional.empty(), CLOCK);
+    Unsealed unsealed =
+        new Unsealed(
+            TestKeys.root(),
+            keys,
+            new Logon(authenticator, "trial", "one", policy::require, keys, CLOCK),
+            new Operations(keys, new RingSignatures(access, keys.rows("ops"), CLOCK)));
+    Stages<Unsealed> stages = new Stages<>(audit::write, Unsealed::wipe);
+    controls =
+        new Controls(
+            "one", made.ring, stages, policy, Optional::empty, one -> one.succeeds(unsealed));
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    api = new ServiceApi(address, certificate, controls, audit, folder, List.of(), CLOCK);
+
+    String credentials = "{'name':'local:demo','password':'" + PASSWORD + "'}";
+    assertThat(field(post("/v1/logon", credentials), "code")).isEqualTo("sealed");
+    controls.unseal("ada");
+    token = field(post("/v1/logon", credentials), "token");
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    api.close();
+    controls.seal("ada");
+    audit.close();
+  }
+
+  private HttpRequest.Builder to(String path) {
+    return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + api.port() + path))
+        .header("Authorization", "Bearer " + token);
+  }
+
+  private HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
+    return http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+  }
+
+  private HttpResponse<byte[]> post(String path, byte[] body) throws Exception {
+    return send(to(path).POST(HttpRequest.BodyPublishers.ofByteArray(body)));
+  }
+
+  private HttpResponse<byte[]> post(String path, String json) throws Exception {
+    return post(path, json.replace('\'', '"').getBytes(UTF_8));
+  }
+
+  private static JsonNode json(HttpResponse<byte[]> answer) {
+    return Json.read("test", answer.body(), JsonNode.class);
+  }
+
+  private static String field(HttpResponse<byte[]> answer, String name) {
+    return json(answer).path(name).asText();
+  }
+
+  private HttpResponse<byte[]> call(String op, String data) throws Exception {
+    return post("/v1/do", "{'op':'%s',%s,'data':'%s'}".formatted(op, SENTENCE, data));
+  }
+
+  @Test
+  void aCallIsInTheLogWhenItsAnswerArrives() throws Exception {
+    String encrypted = field(call("encrypt", "c2VjcmV0"), "data");
+
+    assertThat(field(call("decrypt", encrypted), "data")).isEqualTo("c2VjcmV0");
+    assertThat(audit.tail(1).get(0))
+        .contains("decrypt", "local:demo", "invoices:1-")
+        .doesNotContain("c2VjcmV0", token);
+  }
+
+  @Test
+  void badCallsAreRefusedByName() throws Exception {
+    String call = "{'op':'encrypt'," + SENTENCE;
+    for (var bad :
+        Map.of(
+                call + ",'key':'invoices'}",
+                "'key' is not a field",
+                call + ",'to':'partner'}",
+                "to is given twice",
+                call + ",'data':'secret!'}",
+                "not base64",
+                call + ",'data':['x']}",
+                "must be a string",
+                call + ",'wait':61}",
+                "from 0 to 60",
+                call + "} secret",
+                "not one JSON object",
+                "{'op':'encrypt'}",
+                "from is missing",
+                " ".repeat(3_000_000),
+                "raw body")
+            .entrySet()) {
+      assertThat(field(post("/v1/do", bad.getKey()), "detail"))
+          .contains(bad.getValue())
+          .doesNotContain("secret");
+    }
+    assertThat(field(post("/v1/do?op=encrypt&alg=none" + BACKUP, ""), "detail")).contains("'alg'");
+  }
+
+  @Test
+  void aStreamYieldsEverythingOrNothing() throws Exception {
+    byte[] data = new byte[2_500_000];
+    new Random(1).nextBytes(data);
+    byte[] encrypted = post("/v1/do?op=encrypt" + BACKUP, data).body();
+
+    assertThat(Arrays.equals(post("/v1/do?op=decrypt" + BACKUP, encrypted).body(), data)).isTrue();
+    for (int damaged : new int[] {1000, encrypted.length - 1}) {
+      byte[] changed = encrypted.clone();
+      changed[damaged] ^= 1;
+      assertThat(field(post("/v1/do?op=decrypt" + BACKUP, changed), "code"))
+          .isEqualTo("decryption-failed");
+    }
+    assertThat(field(post("/v1/do?op=sign" + BACKUP, data), "code")).isEqualTo("denied");
+    try (Stream<Path> files = Files.list(folder)) {
+      assertThat(files).noneMatch(file -> file.toString().contains("spool"));
+    }
+  }
+
+  @Test
+  void aStoppedServiceSaysSo() throws Exception {
+    controls.stop("ada");
+    try {
+      assertThat(field(call("encrypt", ""), "code")).isEqualTo("stopped");
+      assertThat(send(to("/v1/health")).statusCode()).isEqualTo(503);
+      assertThat(new String(send(to("/v1/metrics")).body(), UTF_8))
+          .contains("countersign_service_state{state=\"stopped\"} 1");
+    } finally {
+      controls.start("ada");
+    }
+    assertThat(send(to("/v1/health")).statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void anotherSiteReachesNoRoute() throws Exception {
+    assertThat(send(to("/v1/keys").header("Origin", "https://other.example")).statusCode())
+        .isEqualTo(403);
+    assertThat(
+            send(to("/v1/keys").header("Origin", "https://127.0.0.1:" + api.port())).statusCode())
+        .isEqualTo(200);
+  }
+
+  @Test
+  void everyDescribedRouteExists() throws Exception {
+    JsonNode paths = json(send(to("/v1/openapi.json"))).path("paths");
+    assertThat(paths).hasSizeGreaterThan(5);
+    for (var path : paths.properties()) {
+      String method = path.getValue().has("post") ? "POST" : "GET";
+      HttpRequest.Builder request =
+          to(path.getKey().replace("{id}", "0"))
+              .setHeader("Authorization", "none")
+              .method(method, HttpRequest.BodyPublishers.noBody());
+      assertThat(send(request).statusCode()).as(path.getKey()).isIn(200, 401);
+    }
+  }
+}
