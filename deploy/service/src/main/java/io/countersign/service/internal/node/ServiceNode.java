@@ -39,6 +39,9 @@ import java.net.URI;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import io.countersign.deploy.membership.internal.OwnEntry;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -55,8 +58,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Assembles a service from its configuration, and closes its parts in the reverse order. */
-final class ServiceNode implements AutoCloseable {
+public final class ServiceNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceNode.class);
+  private static final Duration TICK = Duration.ofMillis(100);
 
   private final NodeConfig config;
   private final NodeConfig.ServicePart part;
@@ -69,7 +73,7 @@ final class ServiceNode implements AutoCloseable {
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
   /** Reads the settings, and opens nothing yet. */
-  ServiceNode(NodeConfig config, NodeConfig.ServicePart part, NodeKeys keys, Clock clock) {
+  public ServiceNode(NodeConfig config, NodeConfig.ServicePart part, NodeKeys keys, Clock clock) {
     this.config = config;
     this.part = part;
     this.keys = keys;
@@ -81,8 +85,28 @@ final class ServiceNode implements AutoCloseable {
         new Authenticator(part.block("logon", LogonConfig::read), this::requester, clock);
   }
 
-  /** Starts the service, sealed. */
-  Controls start() throws IOException {
+  /** Starts the server through which callers and operators reach a service. */
+  @FunctionalInterface
+  public interface Front {
+    AutoCloseable listen(LifeCycle service, Authenticator authenticator, Audit audit);
+  }
+
+  /**
+   * Starts the service sealed, and watches it until the thread is interrupted or a record revokes,
+   * moves or replaces it. Watching never waits for the network.
+   */
+  public void run(Front front) throws IOException {
+    OwnEntry own = new OwnEntry(ring, config.node());
+    Controls controls = start(front);
+    while (!Thread.currentThread().isInterrupted()
+        && !ring.revokes(config.node())
+        && own.change().isEmpty()) {
+      controls.watch();
+      LockSupport.parkNanos(TICK.toNanos());
+    }
+  }
+
+  private Controls start(Front front) throws IOException {
     String node = config.node();
     NodeLog log = StartedLog.open(config, keys, clock);
     Audit audit = own(Audit.start(log, config.log(), part.folder(), node, auditSettings, clock));
@@ -116,7 +140,7 @@ final class ServiceNode implements AutoCloseable {
     opened.push(timer::shutdown);
     var unused = timer.scheduleWithFixedDelay(upkeep::run, 0, 1, TimeUnit.SECONDS);
 
-    listen(controls, audit);
+    opened.push(front.listen(controls, authenticator, audit));
     return controls;
   }
 
@@ -242,37 +266,6 @@ final class ServiceNode implements AutoCloseable {
                 one.name().equals(engine.name())
                     && one.kind().equals(engine.kind())
                     && one.fingerprint().equals(engine.fingerprint().hex()));
-  }
-
-  private void listen(Controls controls, Audit audit) throws IOException {
-    URI url = part.url().orElseGet(() -> URI.create("https://" + config.listen()));
-    WebCertificate certificate = certificate(url);
-    try {
-      opened.push(
-          new ServiceApi(
-              new InetSocketAddress(config.bind().listen().host(), config.bind().listen().port()),
-              certificate,
-              controls,
-              audit,
-              part.folder(),
-              AdminRoutes.routes(
-                  controls, authenticator, audit, part.folder(), url, keys.agreement(), clock),
-              clock));
-    } catch (IOException e) {
-      throw new NodeStopException(NodeExit.UNAVAILABLE, String.valueOf(e.getMessage()), e);
-    }
-    LOG.info("the service is at {}/, and sealed: run 'countersign service unseal'", url);
-  }
-
-  private WebCertificate certificate(URI url) {
-    try {
-      return part.tls().isPresent()
-          ? WebCertificate.of(part.tls().get().certificate(), part.tls().get().key(), clock)
-          : WebCertificate.generated(
-              part.folder(), url.getHost(), config.tls().passphraseFile(), clock);
-    } catch (IOException e) {
-      throw new NodeStopException(NodeExit.CONFIG, String.valueOf(e.getMessage()), e);
-    }
   }
 
   @Override

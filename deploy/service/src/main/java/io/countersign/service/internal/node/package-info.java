@@ -2,7 +2,7 @@
  * The service as a node.
  *
  * <ul>
- *   <li>{@code ServiceMain} runs the {@code ServiceNode}, which assembles the parts.
+ *   <li>{@code ServiceNode} assembles the parts.
  *   <li>{@code LifeCycle} is what routes drive. {@code Controls} implements it on {@code Stages}.
  *   <li>{@code Unsealer} has the ring open a capsule of {@code RootKeys}, which yields {@code
  *       Unsealed}.
