@@ -33,10 +33,12 @@ public final class ServiceMain implements ServiceRole {
           (service, authenticator, audit) -> {
             WebCertificate tls = certificate(config, part, url, clock);
             List<WebRoute> operators =
-                AdminRoutes.routes(service, authenticator, audit, part.folder(), url, keys.agreement(), clock);
+                AdminRoutes.routes(
+                    service, authenticator, audit, part.folder(), url, keys.agreement(), clock);
             try {
               var address = new InetSocketAddress(local.host(), local.port());
-              ServiceApi api = new ServiceApi(address, tls, service, audit, part.folder(), operators, clock);
+              ServiceApi api =
+                  new ServiceApi(address, tls, service, audit, part.folder(), operators, clock);
               LOG.info("the service is at {}/, and sealed: run 'countersign service unseal'", url);
               return api;
             } catch (IOException e) {
@@ -46,7 +48,8 @@ public final class ServiceMain implements ServiceRole {
     }
   }
 
-  private static WebCertificate certificate(NodeConfig config, NodeConfig.ServicePart part, URI url, Clock clock) {
+  private static WebCertificate certificate(
+      NodeConfig config, NodeConfig.ServicePart part, URI url, Clock clock) {
     try {
       return part.tls().isPresent()
           ? WebCertificate.of(part.tls().get().certificate(), part.tls().get().key(), clock)
@@ -56,5 +59,4 @@ public final class ServiceMain implements ServiceRole {
       throw new NodeStopException(NodeExit.CONFIG, String.valueOf(e.getMessage()), e);
     }
   }
-
 }
