@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The stored form of a domain's root key: one row with a capsule for each service. Anyone can wrap
@@ -94,7 +95,7 @@ final class RootKeys {
               .formatted(node));
     }
     Capsule capsule =
-        verified(node, text, signers())
+        verified(node, text, signers(node))
             .orElseThrow(
                 () ->
                     refused(
@@ -157,7 +158,7 @@ final class RootKeys {
     List<String> added = new ArrayList<>();
     for (Ring.Party service : ring.servicesOf(domain().name())) {
       String name = service.name();
-      List<Ring.Party> signers = name.equals(node) ? List.of(service) : signers();
+      List<Ring.Party> signers = name.equals(node) ? List.of(service) : signers(name);
       if (verified(name, stored.getOrDefault(name, ""), signers)
           .filter(capsule -> capsule.fingerprint().equals(fingerprint))
           .isEmpty()) {
@@ -184,10 +185,12 @@ final class RootKeys {
         .text();
   }
 
-  /** Includes former keys, since a service that replaces a lost machine must still unseal. */
-  private List<Ring.Party> signers() {
-    return ring.servicesOf(domain().name()).stream()
-        .flatMap(service -> ring.history(service.name()).stream())
+  /**
+   * Returns the keys that may sign a service's capsule. A replaced key may have been stolen, so it
+   * counts only for its own service, which must still unseal after the loss of its machine.
+   */
+  private List<Ring.Party> signers(String service) {
+    return Stream.concat(ring.servicesOf(domain().name()).stream(), ring.history(service).stream())
         .toList();
   }
 

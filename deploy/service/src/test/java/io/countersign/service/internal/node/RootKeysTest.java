@@ -64,6 +64,20 @@ class RootKeysTest {
   }
 
   @Test
+  void aReplacedIdentityKeyCountsOnlyForItsOwnService() throws Exception {
+    RootKeys former = of("one", made.enrol("one"));
+    RootKeys two = of("two", made.enrol("two"));
+    former.share(TestKeys.root());
+    RootKeys one = of("one", made.enrol("one"));
+
+    assertThatThrownBy(two::own).hasMessageContaining("no service of the domain signed");
+
+    one.accept(one.own(), TestKeys.root());
+    one.share(TestKeys.root());
+    two.accept(two.own(), TestKeys.root());
+  }
+
+  @Test
   void aKnownKeyIsNeverReplaced() throws Exception {
     RootKeys one = of("one", made.enrol("one"));
     one.share(TestKeys.root());
