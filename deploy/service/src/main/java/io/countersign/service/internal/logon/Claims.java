@@ -14,6 +14,7 @@ import java.util.Set;
  * @param aud the domain
  * @param policy the serial of the policy at issue. Calls are decided by the policy in force.
  * @param logon the start of the session
+ * @param longest the token lifetime at logon, which no token of the session exceeds
  * @param bound the client's address, or the hash of its certificate
  * @param proofs true if each call needs a proof against replay
  */
@@ -29,6 +30,7 @@ record Claims(
     long logon,
     long iat,
     long exp,
+    long longest,
     String bound,
     boolean proofs) {
   Session session() {

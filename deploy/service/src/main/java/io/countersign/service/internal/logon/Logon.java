@@ -119,8 +119,7 @@ public final class Logon implements AutoCloseable {
   public Session logoff(String token, Peer peer) {
     Verified found = current(token, peer);
     Claims claims = found.claims();
-    logoffs.add(
-        claims.sid(), clock.instant().plusSeconds(claims.exp() - claims.iat()).plus(MARGIN));
+    logoffs.add(claims.sid(), clock.instant().plusSeconds(claims.longest()).plus(MARGIN));
     proofs.forget(claims);
     return found.session();
   }
@@ -148,11 +147,9 @@ public final class Logon implements AutoCloseable {
     LogonRules rules = inForce.logon();
     long now = clock.instant().getEpochSecond();
     long logon = old.map(Claims::logon).orElse(now);
-    // Never longer than the old token, whose lifetime decides how long a logoff is kept.
-    long lifetime =
-        Math.min(
-            rules.tokenLifetime().toSeconds(),
-            old.map(claims -> claims.exp() - claims.iat()).orElse(Long.MAX_VALUE));
+    // A logoff is kept for this time, so no token of the session may live longer.
+    long longest = old.map(Claims::longest).orElse(rules.tokenLifetime().toSeconds());
+    long lifetime = Math.min(rules.tokenLifetime().toSeconds(), longest);
     long expires = Math.min(now + lifetime, logon + rules.sessionLifetime().toSeconds());
     if (credentials.equals(Credentials.CERTIFICATE)
         && !caller.name().startsWith(Authenticator.RING)) {
@@ -174,6 +171,7 @@ public final class Logon implements AutoCloseable {
             logon,
             now,
             expires,
+            longest,
             peer.chain().isEmpty() ? addressOf(peer) : certificateOf(peer),
             rules.nonceRequired().contains(caller));
     String token = tokens.write(claims);

@@ -77,9 +77,15 @@ class LogonTest {
   }
 
   private static Policy policy(int serial, String proving) {
+    return policy(serial, proving, "1 h");
+  }
+
+  private static Policy policy(int serial, String proving, String lifetime) {
     return PolicyReader.parse(
         ExamplePolicy.text("test", "main").replaceFirst("(?m)^serial *= *1", "serial = " + serial)
-            + "\nlogon { token-lifetime = 1 h, session-lifetime = 2 h, replay-protection = ["
+            + "\nlogon { token-lifetime = "
+            + lifetime
+            + ", session-lifetime = 2 h, replay-protection = ["
             + proving
             + "] }");
   }
@@ -192,6 +198,17 @@ class LogonTest {
     assertFails("token-invalid", () -> another().verify(token, requester, null));
     minute(125);
     assertThat(storage.rows).hasSize(rows);
+  }
+
+  @Test
+  void aLogoffWithAShortTokenOutlastsTheSessionsLongerOnes() {
+    String old = first.logon(requester, Credentials.CERTIFICATE).token();
+    minute(40);
+    policy = policy(2, "", "1 minute");
+    first.logoff(first.renew(old, requester, Credentials.CERTIFICATE).token(), requester);
+    minute(59);
+
+    assertFails("token-invalid", () -> first.verify(old, requester, null));
   }
 
   @Test
