@@ -15,8 +15,8 @@ import java.security.cert.TrustAnchor;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +47,15 @@ record CertificateModule(List<X509Certificate> authorities, Optional<Path> crlFi
       if (usages == null || !usages.contains(KeyPurposeId.id_kp_clientAuth.getId())) {
         return Optional.empty();
       }
-      CertPathBuilder.getInstance("PKIX").build(parameters(chain, now));
+      CertPathBuilder builder = CertPathBuilder.getInstance("PKIX");
+      // Anybody can show a certificate, and a large CRL takes much memory: it comes second.
+      PKIXBuilderParameters parameters = parameters(chain, now);
+      builder.build(parameters);
+      if (crlFile.isPresent()) {
+        parameters.addCertStore(crls(crlFile.get()));
+        parameters.setRevocationEnabled(true);
+        builder.build(parameters);
+      }
     } catch (CertPathBuilderException noValidPath) {
       return Optional.empty();
     } catch (GeneralSecurityException e) {
@@ -61,7 +69,7 @@ record CertificateModule(List<X509Certificate> authorities, Optional<Path> crlFi
   }
 
   private PKIXBuilderParameters parameters(List<X509Certificate> chain, Instant now)
-      throws GeneralSecurityException, IOException {
+      throws GeneralSecurityException {
     X509CertSelector target = new X509CertSelector();
     target.setCertificate(chain.get(0));
     target.setCertificateValid(Date.from(now));
@@ -75,19 +83,22 @@ record CertificateModule(List<X509Certificate> authorities, Optional<Path> crlFi
             authorities.stream().map(ca -> new TrustAnchor(ca, null)).collect(Collectors.toSet()),
             target);
     parameters.setDate(Date.from(now));
-    parameters.setRevocationEnabled(crlFile.isPresent());
-    List<Object> known = new ArrayList<>(chain);
-    if (crlFile.isPresent()) {
-      byte[] crls = TextFile.bytes(crlFile.get(), CRL_MAX_BYTES);
-      if (crls.length > CRL_MAX_BYTES) {
-        throw new IOException(crlFile.get() + " is larger than 8 MiB: use a CA with fewer entries");
-      }
-      known.addAll(
-          CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(crls)));
-    }
-    parameters.addCertStore(
-        CertStore.getInstance("Collection", new CollectionCertStoreParameters(known)));
+    parameters.setRevocationEnabled(false);
+    parameters.addCertStore(store(chain));
     return parameters;
+  }
+
+  private static CertStore crls(Path file) throws GeneralSecurityException, IOException {
+    byte[] crls = TextFile.bytes(file, CRL_MAX_BYTES);
+    if (crls.length > CRL_MAX_BYTES) {
+      throw new IOException(file + " is larger than 8 MiB: use a CA with fewer entries");
+    }
+    return store(
+        CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(crls)));
+  }
+
+  private static CertStore store(Collection<?> known) throws GeneralSecurityException {
+    return CertStore.getInstance("Collection", new CollectionCertStoreParameters(known));
   }
 
   private static List<String> values(X500Name subject, ASN1ObjectIdentifier type) {

@@ -41,5 +41,11 @@ class CertificateLogonTest {
       assertFails("logon-failed", () -> cert.byCertificate(Fixtures.peer(1, bad, good)));
     }
     assertFails("logon-failed", () -> cert.byCertificate(PEER));
+
+    // Only a certificate of the CA makes the service read the CRL.
+    Fixtures.write(folder.resolve("crl.pem"), "damaged");
+    X509Certificate foreign = new TestCa().issue("CN=billing", CLIENT, TestCa.FOREVER);
+    assertFails("logon-failed", () -> cert.byCertificate(Fixtures.peer(1, foreign)));
+    assertFails("logon-unavailable", () -> cert.byCertificate(Fixtures.peer(1, good)));
   }
 }
