@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Envelope {
   static final int GCM_IV = 12;
+  static final int COORDINATE = 32;
 
   private static final String GCM = "AES/GCM/NoPadding";
   private static final int GCM_TAG = 16;
@@ -93,6 +94,10 @@ final class Envelope {
 
   /** Returns a point of P-256. Nimbus refuses one that is not on the curve. */
   static ECKey point(Base64URL x, Base64URL y) {
+    // Nimbus reduces longer coordinates for its check, and the JDK then fails unchecked.
+    if (x.decode().length > COORDINATE || y.decode().length > COORDINATE) {
+      throw Rejected.malformed();
+    }
     try {
       return new ECKey.Builder(Curve.P_256, x, y).build();
     } catch (IllegalStateException e) {

@@ -13,7 +13,6 @@ import java.util.Optional;
  * ECDH-ES with the coordinates of the ephemeral key.
  */
 final class RawEncryption {
-  private static final int COORDINATE = 32;
   private static final byte[] NONE = {};
 
   private final NonceBudget nonces;
@@ -60,8 +59,8 @@ final class RawEncryption {
       ECKey sender =
           mechanism == Mechanism.ECDH_ES
               ? Envelope.point(
-                  Base64URL.encode(take(rest, COORDINATE)),
-                  Base64URL.encode(take(rest, COORDINATE)))
+                  Base64URL.encode(take(rest, Envelope.COORDINATE)),
+                  Base64URL.encode(take(rest, Envelope.COORDINATE)))
               : null;
       return Optional.of(
           Envelope.recover(key, wrapped, sender).open(NONE, sealed(rest, mechanism)));

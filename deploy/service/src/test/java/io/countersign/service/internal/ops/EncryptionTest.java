@@ -5,15 +5,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.JWEHeader;
 import com.nimbusds.jose.JWEObject;
 import com.nimbusds.jose.crypto.AESDecrypter;
 import com.nimbusds.jose.crypto.ECDHDecrypter;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.util.Base64URL;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.keys.KeyHandle;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.Key;
 import java.security.interfaces.ECPrivateKey;
+import java.security.spec.ECFieldFp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -107,6 +112,22 @@ class EncryptionTest {
         .isEqualTo("b");
     assertThatThrownBy(() -> Header.decode(Compact.encode(json.formatted(member).getBytes(UTF_8))))
         .isInstanceOf(Rejected.class);
+  }
+
+  @Test
+  void anEphemeralKeyOutsideTheFieldFailsLikeAnyOtherData() throws Exception {
+    try (Bench bench = new Bench("ECDH-ES", OPS, true)) {
+      String[] parts = new String(bench.run("encrypt", DATA), UTF_8).split("\\.", 2);
+      Base64URL x =
+          JWEHeader.parse(new Base64URL(parts[0])).getEphemeralPublicKey().toECKey().getX();
+      BigInteger p = ((ECFieldFp) Curve.P_256.toECParameterSpec().getCurve().getField()).getP();
+      Base64URL congruent = Base64URL.encode(x.decodeToBigInteger().add(p.shiftLeft(8)));
+      String header =
+          new Base64URL(parts[0]).decodeToString().replace(x.toString(), congruent.toString());
+
+      fails(
+          () -> bench.run("decrypt", (Base64URL.encode(header) + "." + parts[1]).getBytes(UTF_8)));
+    }
   }
 
   @Test
