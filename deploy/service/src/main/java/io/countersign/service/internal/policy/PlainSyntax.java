@@ -56,7 +56,7 @@ final class PlainSyntax {
       if (token.equals("\n")) {
         line++;
       } else if (!token.startsWith("#") && !token.startsWith("//")) {
-        if ("=:{".contains(token) && !"{}[],:=".contains(last)) {
+        if ("=:{".contains(token) && isWord(last)) {
           checkKey(last, keys, lastLine, findings);
         }
         if (token.equals("{")) {
@@ -69,10 +69,16 @@ final class PlainSyntax {
         } else if (token.equals("}") && !outer.isEmpty()) {
           keys = outer.pop();
         }
-        last = token;
+        // HOCON joins the words of a line to one key.
+        boolean joined = isWord(token) && isWord(last) && lastLine == line;
+        last = joined ? last.substring(last.lastIndexOf(' ') + 1) + " " + token : token;
         lastLine = line;
       }
     }
+  }
+
+  private static boolean isWord(String token) {
+    return !"{}[],:=".contains(token);
   }
 
   private static void checkKey(String written, Set<String> keys, int line, Findings findings) {

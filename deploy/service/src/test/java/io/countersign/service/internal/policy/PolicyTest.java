@@ -117,6 +117,8 @@ class PolicyTest {
           roles { | labels.old.exportable = true, roles { | line 17: 'labels.old.exportable' is not
           roles { | labels { new { mechanism = HS256 } }, roles { | line 17: labels is given twice
           label = invoices } | label = invoices } { label = old } | line 11: two blocks would be merged
+          old { | very old { | line 7: 'very old' is not a name
+          roles { | labels.new key { mechanism = HS256 }, roles { | line 17: 'labels.new key' is not
           serial = 7 | serial = ${SERIAL} | it refers to other values
           serial = 7 | include "more.conf" | include
           local:billing | local:bill\u200bing | line 3: remove the invisible character U+200B
