@@ -206,7 +206,7 @@ public final class Logon implements AutoCloseable {
   private Verified check(String token, Peer peer, Policy inForce) {
     Claims claims =
         tokens
-            .read(token)
+            .read(token, clock.instant())
             .filter(read -> read.aud().equals(domain))
             .orElseThrow(() -> Failures.invalidToken("the token is not one of this service"));
     if (!claims.bound().equals(addressOf(peer))

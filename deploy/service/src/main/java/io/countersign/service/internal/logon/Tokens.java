@@ -10,9 +10,13 @@ import com.nimbusds.jose.crypto.MACVerifier;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.service.internal.keys.BaseKey;
 import io.countersign.service.internal.keys.KeyHandle;
+import io.countersign.service.internal.keys.KeyInfo;
 import io.countersign.service.internal.keys.KeyServer;
+import io.countersign.service.internal.policy.LogonRules;
 import java.security.GeneralSecurityException;
 import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import javax.crypto.SecretKey;
 
@@ -20,6 +24,9 @@ import javax.crypto.SecretKey;
 record Tokens(KeyServer keys) {
   /** Leaves room for other headers within common limits of 8 KiB. */
   static final int LENGTH_MAX = 6 * 1024;
+
+  /** Allows for the rollover itself, and for differences between the nodes' clocks. */
+  private static final Duration OLD_KEY_LIFE = LogonRules.LONGEST_TOKEN.plusMinutes(15);
 
   String write(Claims claims) {
     KeyHandle key = keys.current(BaseKey.TOKEN.label(), "");
@@ -36,7 +43,7 @@ record Tokens(KeyServer keys) {
   }
 
   /** Returns empty unless the text is an authentic token. */
-  Optional<Claims> read(String token) {
+  Optional<Claims> read(String token, Instant now) {
     if (token.length() > LENGTH_MAX) {
       return Optional.empty();
     }
@@ -50,7 +57,9 @@ record Tokens(KeyServer keys) {
     if (!header.getAlgorithm().equals(JWSAlgorithm.HS256) || header.getKeyID() == null) {
       return Optional.empty();
     }
-    Optional<KeyHandle> key = keys.find(BaseKey.TOKEN.label(), header.getKeyID(), "");
+    Optional<KeyHandle> key =
+        keys.find(BaseKey.TOKEN.label(), header.getKeyID(), "")
+            .filter(found -> !isRetired(found.info(), now));
     try {
       return key.isPresent() && jws.verify(new MACVerifier(secret(key.get())))
           ? Optional.of(Json.read("token", jws.getPayload().toBytes(), Claims.class))
@@ -58,6 +67,15 @@ record Tokens(KeyServer keys) {
     } catch (JOSEException | GeneralSecurityException e) {
       throw new IllegalStateException("the token key cannot be used", e);
     }
+  }
+
+  /** Once all genuine tokens of a replaced key have expired, only a thief could still use it. */
+  private boolean isRetired(KeyInfo key, Instant now) {
+    return key.state() == KeyInfo.State.OLD
+        && keys.all(BaseKey.TOKEN.label(), "").stream()
+            .map(KeyHandle::info)
+            .filter(later -> later.version() > key.version() && later.state() != KeyInfo.State.NEW)
+            .anyMatch(later -> now.isAfter(later.created().plus(OLD_KEY_LIFE)));
   }
 
   private static SecretKey secret(KeyHandle key) throws GeneralSecurityException {

@@ -9,4 +9,6 @@ import java.time.Duration;
  * @param sessionLifetime the time after a logon at which renewals end
  * @param nonceRequired the callers who must add a one-time proof to every call
  */
-public record LogonRules(Duration tokenLifetime, Duration sessionLifetime, Callers nonceRequired) {}
+public record LogonRules(Duration tokenLifetime, Duration sessionLifetime, Callers nonceRequired) {
+  public static final Duration LONGEST_TOKEN = Duration.ofHours(24);
+}

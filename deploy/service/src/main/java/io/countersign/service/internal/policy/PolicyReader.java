@@ -16,7 +16,6 @@ public final class PolicyReader {
   private static final int MOST_RULES = 20_000;
 
   private static final Duration SHORTEST_TOKEN = Duration.ofSeconds(1);
-  private static final Duration LONGEST_TOKEN = Duration.ofHours(24);
   private static final Duration LONGEST_SESSION = Duration.ofDays(30);
 
   private PolicyReader() {}
@@ -80,8 +79,10 @@ public final class PolicyReader {
   }
 
   private static LogonRules logon(Block block, Definitions defined) {
-    Duration token = block.duration("token-lifetime", Duration.ofHours(1), LONGEST_TOKEN);
-    Duration session = block.duration("session-lifetime", LONGEST_TOKEN, LONGEST_SESSION);
+    Duration token =
+        block.duration("token-lifetime", Duration.ofHours(1), LogonRules.LONGEST_TOKEN);
+    Duration session =
+        block.duration("session-lifetime", LogonRules.LONGEST_TOKEN, LONGEST_SESSION);
     if (token.compareTo(SHORTEST_TOKEN) < 0 || token.compareTo(session) > 0) {
       block.problem("token-lifetime", "token-lifetime must be from 1 second to session-lifetime");
     }

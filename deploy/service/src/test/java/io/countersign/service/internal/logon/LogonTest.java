@@ -145,6 +145,21 @@ class LogonTest {
   }
 
   @Test
+  void aReplacedTokenKeyCountsOnlyForADay() {
+    // The key server has its own clock, by which the rotation is almost a day before this token.
+    now = keys.current(BaseKey.TOKEN.label(), "").info().created().plus(Duration.ofMinutes(1430));
+    String token = first.logon(requester, Credentials.CERTIFICATE).token();
+    keys.rotate(BaseKey.TOKEN.label(), "test");
+    first.refresh();
+    first.verify(token, requester, null);
+
+    now = now.plus(Duration.ofMinutes(50));
+    first.refresh();
+    assertFails("token-invalid", () -> first.verify(token, requester, null));
+    first.verify(first.logon(requester, Credentials.CERTIFICATE).token(), requester, null);
+  }
+
+  @Test
   void aChangedTokenIsRefused() {
     String[] parts = first.logon(requester, Credentials.CERTIFICATE).token().split("\\.", -1);
     String claims = new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8);
