@@ -114,6 +114,9 @@ final class Gate {
       caller =
           identified(
               "sign-in", call, () -> authenticator.byPassword(peer(call), given.name(), password));
+    } catch (ServiceException e) {
+      audit.logonFailed(given.name(), call.caller(), e);
+      throw e;
     } finally {
       Arrays.fill(password, '\0');
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,7 @@ public final class Audit implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
   private static final int MAX_WAITING = 16_384;
   private static final int MAX_CHARS = 200;
+  private static final Pattern NAME = Pattern.compile("(local|ldap|radius):[\\w.@-]{1,64}");
 
   private final NodeLog log;
   private final GroupCommitter committer;
@@ -175,6 +177,16 @@ public final class Audit implements Closeable {
    */
   public void stranger(InetAddress address, String op, String code) {
     strangers.note(address, op, code).ifPresent(this::recordLater);
+  }
+
+  /**
+   * Writes the name that a wrong password was given for. The throttling of logons bounds these
+   * entries. A text that is no logon name is left out, since it may be a misplaced password.
+   */
+  public void logonFailed(String name, InetAddress address, ServiceException failure) {
+    if (failure.code().equals("logon-failed") && NAME.matcher(name).matches()) {
+      write(LogEntry.of("logon-failed", Map.of("name", name, "address", address.getHostAddress())));
+    }
   }
 
   private void sumUpStrangers() {

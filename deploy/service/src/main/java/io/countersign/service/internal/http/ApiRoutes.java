@@ -4,7 +4,6 @@ import io.countersign.client.internal.CallProof;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
-import io.countersign.protocol.log.LogEntry;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.logon.Credentials;
@@ -24,12 +23,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /** The applications' routes besides {@code /v1/do}. They block, each on a thread of its own. */
 record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
   private static final String BEARER = "Bearer ";
-  private static final Pattern NAME = Pattern.compile("(local|ldap|radius):[\\w.@-]{1,64}");
   private static final int MAX_BYTES = 8 * 1024;
 
   /** A handler whose call goes into the audit log. */
@@ -124,13 +121,7 @@ record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
       entry.by(issued.session());
       return Reply.json(issued.toJson());
     } catch (ServiceException e) {
-      // Throttling bounds these entries. Any other name may be a password in the wrong field.
-      if (e.code().equals("logon-failed") && NAME.matcher(credentials.name()).matches()) {
-        audit.write(
-            LogEntry.of(
-                "logon-failed",
-                Map.of("name", credentials.name(), "address", call.caller().getHostAddress())));
-      }
+      audit.logonFailed(credentials.name(), call.caller(), e);
       throw e;
     }
   }
