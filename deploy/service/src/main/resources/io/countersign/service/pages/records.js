@@ -29,7 +29,7 @@ export async function usagePage({ session, reload }) {
 function entryRow(line) {
   const { n, at, kind, body: { caller, by, op, outcome, ...rest } } = JSON.parse(line);
   const details = Object.entries(rest).filter(([, value]) => value && String(value)).map(([key, value]) => `${key} ${value}`);
-  return [n, h('time', { datetime: at, title: at }, dateTime(Date.parse(at) / 1000)), safeText(caller ?? by ?? ''), safeText(op ?? kind),
+  return [n, h('time', { datetime: at }, at.slice(0, 19).replace('T', ' ')), safeText(caller ?? by ?? ''), safeText(op ?? kind),
     outcome && badge(safeText(outcome), outcome === 'ok' ? 'ok' : 'bad'), h('span', { class: 'small' }, safeText(details.join(', ')))];
 }
 
@@ -38,7 +38,7 @@ export async function auditPage({ session, reload }) {
   const { lines } = await session.call('audit');
   return page(
     pageHead('Audit log', 'The latest entries of this node. To check the whole chain, run countersign audit verify.', button('Refresh', reload)),
-    card('', table('Audit entries', ['No.', 'Time', 'Who', 'What', 'Outcome', 'Details'], lines.map(entryRow))));
+    card('', h('div', { class: 'entries' }, table('Audit entries', ['No.', 'Time (UTC)', 'Who', 'What', 'Outcome', 'Details'], lines.map(entryRow)))));
 }
 
 /** @param {Visit} visit */

@@ -1,0 +1,208 @@
+package io.countersign.service.internal.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.agent.internal.factor.Totp;
+import io.countersign.deploy.web.internal.WebRoute;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.node.OperatedService;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.bouncycastle.util.encoders.Base32;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class AdminRoutesTest {
+  private static final String DEMO = "local:demo";
+  private static final String AUDITOR = "local:auditor";
+  private static final Map<String, String> NONE = Map.of();
+
+  private volatile Instant now = Instant.now();
+  private OperatedService service;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    Clock clock =
+        new Clock() {
+          @Override
+          public Instant instant() {
+            return now;
+          }
+
+          @Override
+          public ZoneId getZone() {
+            return ZoneOffset.UTC;
+          }
+
+          @Override
+          public Clock withZone(ZoneId zone) {
+            return this;
+          }
+        };
+    service = new OperatedService(folder, URI.create("https://localhost:1"), clock);
+  }
+
+  @BeforeEach
+  void seal() {
+    service.life.seal("the test");
+    now = now.plus(Duration.ofDays(2));
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    service.close();
+  }
+
+  private JsonNode call(String name, Object body, String token, X509Certificate... shown)
+      throws Exception {
+    WebRoute route =
+        service.routes.stream()
+            .filter(one -> one.path().equals(Calls.PREFIX + name))
+            .findFirst()
+            .orElseThrow();
+    var call =
+        new WebRoute.Call(
+            "",
+            InetAddress.getLoopbackAddress(),
+            header -> token.isEmpty() ? Optional.empty() : Optional.of("Bearer " + token),
+            () -> Json.write(body),
+            Map.of(),
+            List.of(shown));
+    return Json.read("test", route.handler().answer(call).body().toByteArray(), JsonNode.class);
+  }
+
+  private JsonNode asRequester(String name, Object body) throws Exception {
+    return call(name, body, "", service.certificateOf(TestRing.REQUESTER));
+  }
+
+  private String invite(String name) throws Exception {
+    return asRequester("invite", new Calls.Invite(name)).get("link").asText().replaceAll(".*/", "");
+  }
+
+  private JsonNode password(String name, String invitation) throws Exception {
+    return call("sign-in", new Calls.Password(name, OperatedService.PASSWORD, invitation), "");
+  }
+
+  private String answer(JsonNode question, String code) throws Exception {
+    var answer = new Calls.Answer(question.get("ticket").asText(), "totp", code);
+    return call("second-factor", answer, "").get("token").asText();
+  }
+
+  private String code(JsonNode offer) {
+    return Totp.code(Base32.decode(offer.get("totpSecret").asText()), Totp.step(now));
+  }
+
+  private String enrolled(String name) throws Exception {
+    JsonNode offer = password(name, invite(name));
+    return answer(offer, code(offer));
+  }
+
+  private static void refused(String code, ThrowingCallable call) {
+    assertThatExceptionOfType(ServiceException.class)
+        .isThrownBy(call)
+        .satisfies(e -> assertThat(e.code()).isEqualTo(code));
+  }
+
+  @Test
+  void aPasswordAloneGivesNoSessionAndEnrolsNothing() throws Exception {
+    String invitation = invite(DEMO);
+    refused("not-enrolled", () -> password(DEMO, ""));
+    refused("not-enrolled", () -> password(DEMO, "guessed"));
+    refused("not-enrolled", () -> password(AUDITOR, invitation));
+    JsonNode first = password(DEMO, invitation);
+    JsonNode second = password(DEMO, invitation);
+    refused("signed-out", () -> call("state", NONE, first.get("ticket").asText()));
+    refused("signed-out", () -> call("state", NONE, ""));
+
+    String token = answer(first, code(first));
+
+    assertThat(call("state", NONE, token).at("/service/state").asText()).isEqualTo("sealed");
+    refused("signed-out", () -> answer(second, code(second)));
+    refused("not-enrolled", () -> password(DEMO, invitation));
+    String late = invite(DEMO);
+    refused("signed-out", () -> call("state", NONE, token));
+    now = now.plus(Duration.ofHours(25));
+    refused("not-enrolled", () -> password(DEMO, late));
+  }
+
+  @Test
+  void aCodeWorksOnceAndGuessingIsSlowedDown() throws Exception {
+    JsonNode offer = password(DEMO, invite(DEMO));
+    String token = answer(offer, code(offer));
+    JsonNode question = password(DEMO, "");
+    assertThat(question.get("totpSecret").asText()).isEmpty();
+    for (int i = 0; i < 5; i++) {
+      refused("wrong-factor", () -> answer(question, code(offer)));
+    }
+    refused("throttled", () -> answer(question, code(offer)));
+
+    now = now.plusSeconds(60);
+    String later = answer(question, code(offer));
+
+    call("sign-out", NONE, later);
+    refused("signed-out", () -> call("state", NONE, later));
+    assertThat(call("state", NONE, token).get("caller").asText()).isEqualTo(DEMO);
+    now = now.plus(Duration.ofMinutes(16));
+    refused("signed-out", () -> call("state", NONE, token));
+  }
+
+  @Test
+  void anAuditorOnlyReadsAndRolesFollowThePolicyAtOnce() throws Exception {
+    String token = enrolled(AUDITOR);
+    for (WebRoute route : service.routes) {
+      String name = route.path().replace(Calls.PREFIX, "");
+      if (route.method().equals("POST") && !name.matches("sign-.*|second-factor")) {
+        refused("denied", () -> call(name, NONE, token));
+      }
+    }
+    assertThat(call("audit", NONE, token).at("/lines/0").asText()).contains(AUDITOR, "denied");
+    assertThat(call("policy", NONE, token).get("text").asText()).contains(AUDITOR);
+
+    service.adopt(2, "\"ring:" + TestRing.REQUESTER + "\"");
+    refused("denied", () -> call("audit", NONE, token));
+    assertThat(asRequester("audit", NONE).has("lines")).isTrue();
+    service.adopt(3, '"' + AUDITOR + '"');
+  }
+
+  @Test
+  void aRequesterWithoutARoleMayOnlyAskForUnsealing() throws Exception {
+    X509Certificate shown = service.certificateOf("one");
+
+    assertThat(call("unseal", NONE, "", shown).get("may").toString())
+        .isEqualTo("[\"state\",\"unseal\"]");
+    refused("denied", () -> call("stop", NONE, "", shown));
+    assertThat(service.life.status().ready()).isTrue();
+  }
+
+  @Test
+  void keysNeedAnUnsealedServiceAndAnExportNeedsTheRecord() throws Exception {
+    Calls.Rotate invoices = new Calls.Rotate("invoices");
+    refused("sealed", () -> asRequester("rotate", invoices));
+    asRequester("unseal", NONE);
+    int version = asRequester("rotate", invoices).get("version").asInt();
+
+    assertThat(asRequester("rotate", invoices).get("version").asInt()).isEqualTo(version + 1);
+    refused("not-found", () -> asRequester("rotate", new Calls.Rotate("other")));
+    refused("denied", () -> asRequester("export", new Calls.Export("invoices", 1, "")));
+  }
+}
