@@ -6,9 +6,13 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /** Reads the certificates that a client showed in the TLS handshake. */
 public final class ClientCertificates {
+  /** Marks a session without a certificate, to save an exception in each later call. */
+  private static final String ANONYMOUS = "countersign.anonymous";
+
   private ClientCertificates() {}
 
   /** Returns the chain, which is not validated, or nothing. The client holds its first key. */
@@ -17,11 +21,14 @@ public final class ClientCertificates {
   }
 
   private static List<X509Certificate> of(TlsSessionInfo info) {
+    SSLSession session = info.getSession();
+    if (session.getValue(ANONYMOUS) != null) {
+      return List.of();
+    }
     try {
-      return Arrays.stream(info.getSession().getPeerCertificates())
-          .map(X509Certificate.class::cast)
-          .toList();
+      return Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
     } catch (SSLPeerUnverifiedException none) {
+      session.putValue(ANONYMOUS, true);
       return List.of();
     }
   }

@@ -60,7 +60,7 @@ final class DoRoute implements DirectRoute {
   private static final int STREAMS = 8;
   private static final Duration BODY_TIME = Duration.ofSeconds(30);
 
-  /** This much of a refused stream is still read, so that its sender sees the answer. */
+  /** A refused stream is read this far beyond its type's limit, so its sender sees the answer. */
   private static final long DRAIN_BYTES = 64L * 1024 * 1024;
 
   private static final int DISCARD_SECONDS = 5;
@@ -100,6 +100,7 @@ final class DoRoute implements DirectRoute {
     Exchange exchange = new Exchange(request, caller, materializer);
     return CompletableFuture.supplyAsync(exchange::begin, threads.quick())
         .thenCompose(started -> started)
+        .thenApply(exchange::confirmed)
         .handle((done, failure) -> failure == null ? done : exchange.refused(failure))
         .thenCompose(exchange::logged);
   }
@@ -224,7 +225,7 @@ final class DoRoute implements DirectRoute {
             ? new Outcome(Audit.OK, spooled(spool))
             : outcome(result, Answers.raw(result));
       } finally {
-        drain(in);
+        drain(in, call.decision().type().maxSize() + DRAIN_BYTES);
       }
     }
 
@@ -237,9 +238,9 @@ final class DoRoute implements DirectRoute {
       }
     }
 
-    private static void drain(InputStream in) {
+    private static void drain(InputStream in, long most) {
       try (in) {
-        in.skipNBytes(DRAIN_BYTES);
+        in.skipNBytes(most);
       } catch (IOException ended) {
         // The body has ended, as it usually does, or its connection has.
       }
@@ -296,6 +297,12 @@ final class DoRoute implements DirectRoute {
       releases.add(() -> limit.release(permits));
     }
 
+    /** This may seal the service, and therefore must not run on the audit log's thread. */
+    Outcome confirmed(Outcome outcome) {
+      confirm.run();
+      return outcome;
+    }
+
     Outcome refused(Throwable failure) {
       if (!bodyTaken && header("Expect").isEmpty()) {
         // An earlier answer closes the connection, and many clients then never see the reason.
@@ -314,19 +321,13 @@ final class DoRoute implements DirectRoute {
     CompletionStage<HttpResponse> logged(Outcome outcome) {
       return entry
           .end(outcome.name())
-          .thenApply(
-              synced -> {
-                if (outcome.response().status().isSuccess()) {
-                  confirm.run();
-                }
-                return outcome.response();
-              })
+          .thenApply(synced -> outcome.response())
           .handle(this::finish)
           .thenCombine(discarded, (response, unused) -> response);
     }
 
     private HttpResponse finish(HttpResponse response, @Nullable Throwable failure) {
-      if (failure != null || sent.isDone()) {
+      if (failure != null || sent.isDone() || response.status().isFailure()) {
         releases.forEach(Runnable::run);
       } else {
         // If the connection has closed meanwhile, the sending never starts.
