@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.client.service.Operation;
+import io.countersign.client.service.Sentence;
+import io.countersign.client.service.ServiceClient;
 import io.countersign.deploy.config.ConfigBlocks;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.node.LogOwners;
@@ -27,6 +30,7 @@ import io.countersign.service.internal.logon.UserFile;
 import io.countersign.service.internal.ops.Operations;
 import io.countersign.service.internal.ops.RingSignatures;
 import io.countersign.service.internal.policy.ExamplePolicy;
+import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -150,6 +154,28 @@ class ServiceApiTest {
     assertThat(audit.tail(1).get(0))
         .contains("decrypt", "local:demo", "invoices:1-")
         .doesNotContain("c2VjcmV0", token);
+  }
+
+  @Test
+  void theJavaClientSignsAndVerifiesBytesAndFiles() throws Exception {
+    Sentence sign = new Sentence(Operation.SIGN, "billing", "archive", "invoice");
+    Sentence verify = sign.with(Operation.VERIFY);
+    byte[] data = {1, 2, 3};
+    Path file = Files.write(folder.resolve("invoice"), data);
+    ByteArrayOutputStream detached = new ByteArrayOutputStream();
+    try (ServiceClient client =
+        ServiceClient.builder()
+            .server(URI.create("https://127.0.0.1:" + api.port()))
+            .trust(folder.resolve(WebCertificate.GENERATED))
+            .password("local:demo", PASSWORD.toCharArray())
+            .build()) {
+      client.perform(sign, file, detached);
+
+      assertThat(client.verify(verify, file, detached.toByteArray())).isTrue();
+      assertThat(client.verify(verify, new byte[1], detached.toByteArray())).isFalse();
+      assertThat(client.verify(verify, client.perform(sign, data))).contains(data);
+    }
+    assertThat(audit.tail(1).get(0)).contains("logoff");
   }
 
   @Test
