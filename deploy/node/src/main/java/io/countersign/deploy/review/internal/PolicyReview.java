@@ -29,7 +29,7 @@ public final class PolicyReview {
   private record Replacement(String domain, String before, String after) {}
 
   /** The part of a line that fits beside its margin. It ends at a space if it can. */
-  private static final Pattern ROW = Pattern.compile("(?s)^$|.{1,64}(?: |$)|.{1,64}");
+  private static final Pattern ROW = Pattern.compile("(?s)^$|.{1,54}(?: |$)|.{1,54}");
 
   private final List<Replacement> replacements = new ArrayList<>();
 
