@@ -3,6 +3,7 @@ package io.countersign.deploy.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +67,23 @@ class PackagedLauncherTest {
   @Test
   void nativeAccessIsAllowed() throws Exception {
     assertThat(run("C", "status")).contains("--enable-native-access=ALL-UNNAMED");
+  }
+
+  @Test
+  void onlyLongWorkGetsTheOptimizingCompiler() throws Exception {
+    String quick = "-XX:TieredStopAtLevel=1";
+    Path small = Files.writeString(home.resolve("small"), "text");
+    Path large = home.resolve("large");
+    try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw")) {
+      file.setLength(17 << 20);
+    }
+    for (String command : List.of("status", "sign " + small, "node kill amber")) {
+      assertThat(run("C", command)).contains(quick).endsWith(command + "\n");
+    }
+    for (String command :
+        List.of("node run", "sign -", "sign " + large, "approve --document=" + large)) {
+      assertThat(run("C", command)).doesNotContain(quick).endsWith(command + "\n");
+    }
   }
 
   private String run(String locale, String command) throws Exception {
