@@ -16,7 +16,20 @@ public final class Main {
     Locale.setDefault(Locale.ROOT);
     useCommonPool();
     int exit = NodeLine.is(arguments) ? NodeLine.run(arguments) : CountersignCommand.run(arguments);
+    endHttpClients();
     System.exit(exit);
+  }
+
+  /**
+   * Ends the threads of Java's HTTP clients, which cannot be closed before release 21. They wait in
+   * native code, and the JVM delays its exit by 300 ms for such a thread.
+   */
+  private static void endHttpClients() {
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().startsWith("HttpClient-")) {
+        thread.interrupt();
+      }
+    }
   }
 
   /**
