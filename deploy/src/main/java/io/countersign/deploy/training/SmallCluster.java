@@ -8,11 +8,14 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
+import akka.http.javadsl.ConnectionContext;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.ServerBinding;
 import akka.http.javadsl.model.HttpResponse;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import io.countersign.client.ClientException;
+import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.deploy.cluster.AkkaClassLoader;
 import io.countersign.deploy.cluster.ClusterSettings;
 import io.countersign.deploy.cluster.Post;
@@ -31,6 +34,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -39,7 +43,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
@@ -50,8 +54,8 @@ import javax.net.ssl.TrustManagerFactory;
 import scala.Option;
 
 /**
- * A two-node cluster in one process, which sends one message and serves HTTP briefly, so that those
- * classes are loaded.
+ * A two-node cluster in one process, which sends one message and answers one HTTPS call, so that
+ * those classes are loaded.
  */
 final class SmallCluster {
   private static final String NAME = "training";
@@ -71,10 +75,30 @@ final class SmallCluster {
     System.out.println(done ? "a message arrived" : "no message arrived");
     done = listed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     System.out.println(done ? "both are members" : "they did not become members");
+    call(receiver, tls);
     sender.terminate();
     receiver.terminate();
     sender.getWhenTerminated().toCompletableFuture().join();
     receiver.getWhenTerminated().toCompletableFuture().join();
+  }
+
+  /** Calls a server of its own the way that commands call a coordinator. */
+  private static void call(ActorSystem<Void> system, SSLContext tls) throws InterruptedException {
+    ServerBinding server =
+        Http.get(system)
+            .newServerAt("127.0.0.1", 0)
+            .enableHttps(ConnectionContext.httpsServer(tls))
+            .bindSync(request -> HttpResponse.create().withEntity(NAME))
+            .toCompletableFuture()
+            .join();
+    try {
+      byte[] answer =
+          new CoordinatorConnection(NAME, "127.0.0.1:" + server.localAddress().getPort(), tls)
+              .send("/", PATIENCE, request -> request.POST(BodyPublishers.ofString(NAME)));
+      System.out.println(answer.length + " bytes were answered");
+    } catch (ClientException e) {
+      System.out.println(e.getMessage());
+    }
   }
 
   private static ActorSystem<Void> start(
@@ -104,10 +128,6 @@ final class SmallCluster {
                     return Behaviors.same();
                   }),
               Post.PARTY);
-          CompletionStage<ServerBinding> unused =
-              Http.get(context.getSystem())
-                  .newServerAt("127.0.0.1", 0)
-                  .bindSync(request -> HttpResponse.create());
           return Behaviors.empty();
         });
   }
@@ -162,7 +182,13 @@ final class SmallCluster {
   private static SSLContext tls() {
     char[] passphrase = "training".toCharArray();
     SelfSigned self =
-        SelfSigned.create(NAME, passphrase, Clock.systemUTC().instant(), Duration.ofHours(1));
+        SelfSigned.create(
+            NAME,
+            passphrase,
+            Clock.systemUTC().instant(),
+            Duration.ofHours(1),
+            List.of("127.0.0.1"),
+            Optional.empty());
     try {
       KeyStore keys = KeyStore.getInstance("PKCS12");
       keys.load(new ByteArrayInputStream(self.keystore().toByteArray()), passphrase);

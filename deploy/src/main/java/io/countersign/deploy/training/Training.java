@@ -1,5 +1,6 @@
 package io.countersign.deploy.training;
 
+import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.NodeLine;
 import io.countersign.deploy.cli.internal.spi.CommandProvider;
 import io.countersign.deploy.cli.internal.spi.CommandProviders;
@@ -12,8 +13,8 @@ import java.util.jar.JarFile;
 /**
  * The training run for class-data sharing, which the launchers start with {@code
  * -XX:ArchiveClassesAtExit}. It loads all of the project's classes, then runs a simulated ring and
- * a small cluster with its transport and HTTP server. It uses only throwaway keys and writes no
- * files.
+ * a small cluster with its transport, HTTPS server and client. It uses only throwaway keys and
+ * writes no files.
  */
 public final class Training {
   private static final String OURS = "io/countersign/";
@@ -34,6 +35,7 @@ public final class Training {
     }
     System.out.println(loaded + " classes loaded");
     System.out.println(NodeLine.run(NODE));
+    CountersignCommand.commandLine().usage(System.out);
     CommandProviders.load().forEach(CommandProvider::warmUp);
     SmallCluster.run();
     SmallJournal.run();
