@@ -9,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.UnrecoverableKeyException;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,20 +70,30 @@ public final class TlsIdentity {
   }
 
   private static TlsIdentity of(KeyStore store, char[] passphrase, String what)
-      throws GeneralSecurityException {
+      throws GeneralSecurityException, IOException {
     if (store.size() != 1) {
       throw new TlsException(
           what + " has " + store.size() + " entries, expected one key with its certificate");
     }
     String alias = store.aliases().nextElement();
-    if (!(store.getCertificate(alias) instanceof X509Certificate certificate)
+    if (!(store.getCertificate(alias) instanceof X509Certificate)
         || !(store.getKey(alias, passphrase) instanceof PrivateKey key)) {
       throw new TlsException(what + " has no key with its certificate");
     }
+    return of(key, store.getCertificateChain(alias));
+  }
+
+  private static TlsIdentity of(PrivateKey key, Certificate... chain)
+      throws GeneralSecurityException, IOException {
+    // In memory only. JKS, because PKCS#12 would spend a key derivation on each use.
+    char[] passphrase = "memory".toCharArray();
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    store.setKeyEntry("tls", key, passphrase, chain);
     KeyManagerFactory factory =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     factory.init(store, passphrase);
-    return new TlsIdentity(certificate, key, factory.getKeyManagers());
+    return new TlsIdentity((X509Certificate) chain[0], key, factory.getKeyManagers());
   }
 
   public X509Certificate certificate() {
@@ -102,13 +113,8 @@ public final class TlsIdentity {
     if (reissued.equals(certificate)) {
       return this;
     }
-    // In memory only. JKS, because PKCS#12 would spend a key derivation on each use.
-    char[] passphrase = "memory".toCharArray();
     try {
-      KeyStore store = KeyStore.getInstance("JKS");
-      store.load(null, null);
-      store.setKeyEntry("tls", key, passphrase, new X509Certificate[] {reissued});
-      return of(store, passphrase, "a reissued certificate");
+      return of(key, reissued);
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("a key store in memory cannot be made", e);
     }
