@@ -159,7 +159,7 @@ public final class CountersignCommand implements Runnable {
     FailureHandler failing = new FailureHandler();
     CommandLine line = new CommandLine(new CountersignCommand());
     Map<String, List<String>> headings = new LinkedHashMap<>();
-    for (Group group : groupsFor(arguments.length == 0 ? "" : arguments[0])) {
+    for (Group group : groupsFor(List.of(arguments))) {
       group.commands().forEach(line::addSubcommand);
       headings.put(
           group.heading(), group.commands().stream().map(CountersignCommand::name).toList());
@@ -178,8 +178,15 @@ public final class CountersignCommand implements Runnable {
         .setParameterExceptionHandler(failing);
   }
 
-  /** Returns only the built-in command that {@code word} names, or else all commands. */
-  private static List<Group> groupsFor(String word) {
+  /**
+   * Returns only the built-in command that the first argument names, none for a lone {@code
+   * --version}, or else all commands.
+   */
+  private static List<Group> groupsFor(List<String> arguments) {
+    if (arguments.equals(List.of("--version"))) {
+      return List.of();
+    }
+    String word = arguments.isEmpty() ? "" : arguments.get(0);
     for (Group group : GROUPS) {
       for (Class<?> command : group.commands()) {
         if (name(command).equals(word)) {
