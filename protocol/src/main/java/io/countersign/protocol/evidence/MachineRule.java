@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * One rule by which a machine approves. A request must match every list. An empty list matches
  * everything, except that the admin key and the purposes {@code admin} and {@code grant} match only
- * if named. A batch or grant is matched by its requester and key, and then each document under it
- * in full.
+ * if named, and that unwrapping needs its purpose or its key named. A batch or grant is matched by
+ * its requester and key, and then each document under it in full.
  *
  * @param names patterns for the document's name, in which {@code *} stands for any text
  * @param perHour the most requests that the machine approves under this rule in any hour; 0 for no
@@ -79,7 +79,9 @@ public record MachineRule(
   private boolean allowsPurpose(SigningRequest request) {
     boolean revision =
         request.purpose().equals(Purposes.ADMIN) && !request.key().equals(RingRecord.SWA);
-    return purposes.contains(request.purpose()) || (purposes.isEmpty() && !revision);
+    boolean unnamedUnwrap = request.purpose().equals(Purposes.UNWRAP) && keys.isEmpty();
+    return purposes.contains(request.purpose())
+        || (purposes.isEmpty() && !revision && !unnamedUnwrap);
   }
 
   /** Matches the literal parts from left to right, so no pattern causes backtracking. */

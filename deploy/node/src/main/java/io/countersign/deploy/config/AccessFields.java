@@ -44,12 +44,13 @@ final class AccessFields {
   private static final List<String> OF_KEY =
       List.of("veto", "chained", "self-approval", CONSENT, "limits", UNLOCK);
 
-  /** A rule without lists covers neither the admin key nor changes of another key. */
+  /** A rule without lists covers neither the admin key, changes of another key nor unwrapping. */
   private static final List<MachineRule> ALL_RULES =
       List.of(
           new MachineRule(List.of(), List.of(), List.of(), List.of(), 0),
           new MachineRule(List.of(), List.of(RingRecord.SWA), List.of(), List.of(), 0),
-          new MachineRule(List.of(), List.of(), List.of(Purposes.ADMIN), List.of(), 0));
+          new MachineRule(
+              List.of(), List.of(), List.of(Purposes.ADMIN, Purposes.UNWRAP), List.of(), 0));
 
   private final Problems problems;
   private final List<AccessPolicy.Person> people = new ArrayList<>();

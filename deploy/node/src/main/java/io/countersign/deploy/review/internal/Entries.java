@@ -193,7 +193,11 @@ final class Entries {
         .formatted(
             or(rule.requesters(), "(any)"),
             or(rule.keys(), "(any but the admin key)"),
-            or(rule.purposes(), "(any but a change of the key)"),
+            or(
+                rule.purposes(),
+                rule.keys().isEmpty()
+                    ? "(any but unwrapping or a change of the key)"
+                    : "(any but a change of the key)"),
             or(rule.names().stream().map(Entries::quoted).toList(), "(any)"),
             rule.perHour() == 0 ? "no hourly limit" : "at most " + rule.perHour() + " per hour");
   }

@@ -44,7 +44,7 @@ public final class LocalDevices {
       List.of(
           rule(List.of(), List.of()),
           rule(List.of(RingRecord.SWA), List.of()),
-          rule(List.of(), List.of(Purposes.ADMIN)),
+          rule(List.of(), List.of(Purposes.ADMIN, Purposes.UNWRAP)),
           rule(List.of(), List.of(Grant.PURPOSE)));
 
   private final Ring ring;
