@@ -15,6 +15,7 @@ import io.countersign.coordinator.internal.request.StepContext;
 import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -117,6 +118,16 @@ public final class RequestOnBench {
     work.clear();
     journal.forEach(event -> stored = stored.apply(event, core.ring()));
     return step(new RequestInput.Resumed(), now);
+  }
+
+  /** Returns the kind of the timeline's last entry. */
+  public String lastMoment() {
+    var moments = stored.history().timeline().moments();
+    return moments.get(moments.size() - 1).what();
+  }
+
+  public SigningRequest request() {
+    return stored.resolved().request();
   }
 
   /** Returns the request as its requester sees it after the last step, without a signature. */

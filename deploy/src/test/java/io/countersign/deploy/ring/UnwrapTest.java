@@ -15,9 +15,11 @@ import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRevision;
+import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.unwrap.SealedPartials;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
@@ -65,6 +67,24 @@ class UnwrapTest {
   private static void opens(Unwrapping unwrapping) throws Exception {
     assertThat(unwrapping.await(Duration.ZERO).state()).isEqualTo("completed");
     assertThat(unwrapping.secret().orElseThrow()).isEqualTo(SECRET);
+  }
+
+  @Test
+  void aMachineRuleMustNameThePurposeOrTheKey() throws Exception {
+    try (Unwrapping unwrapping = new Unwrapping(ring, wrapped)) {
+      var coordinator = ring.coordinator(unwrapping.await(Duration.ZERO).id());
+      SigningRequest request = coordinator.request();
+
+      assertThat(rule(List.of(), List.of()).mismatch(request)).contains("purpose unwrap");
+      assertThat(rule(List.of(KEY), List.of("jws")).mismatch(request)).contains("purpose unwrap");
+      assertThat(rule(List.of(KEY), List.of()).mismatch(request)).isEmpty();
+      assertThat(rule(List.of(), List.of("unwrap")).mismatch(request)).isEmpty();
+      assertThat(coordinator.lastMoment()).isEqualTo("completed");
+    }
+  }
+
+  private static MachineRule rule(List<String> keys, List<String> purposes) {
+    return new MachineRule(List.of(), keys, purposes, List.of(), 0);
   }
 
   @Test

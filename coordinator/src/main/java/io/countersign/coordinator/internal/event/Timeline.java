@@ -86,7 +86,8 @@ public record Timeline(List<Moment> moments) {
       return one(e.at(), "attempt-failed", "", List.of(), e.reason());
     }
     if (event instanceof RequestEvent.Signed e) {
-      return one(e.at(), "signed", "", after.signerNames(), "");
+      String what = after.resolved().isUnwrap() ? "completed" : "signed";
+      return one(e.at(), what, "", after.signerNames(), "");
     }
     if (event instanceof RequestEvent.Unlocked e) {
       return one(e.at(), "unlocked", "", List.of(), "");
