@@ -38,7 +38,7 @@ export async function auditPage({ session, reload }) {
   const { lines } = await session.call('audit');
   return page(
     pageHead('Audit log', 'The latest entries of this node. To check the whole chain, run countersign audit verify.', button('Refresh', reload)),
-    card('', h('div', { class: 'entries' }, table('Audit entries', ['No.', 'Time (UTC)', 'Who', 'What', 'Outcome', 'Details'], lines.map(entryRow)))));
+    card('', h('div', { class: 'audit-table' }, table('Audit entries', ['No.', 'Time (UTC)', 'Who', 'What', 'Outcome', 'Details'], lines.map(entryRow)))));
 }
 
 /** @param {Visit} visit */
