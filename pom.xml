@@ -45,6 +45,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
     <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:DoNotCallSuggester:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:CanonicalDuration:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.options>
+    <errorprone.main>-Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true</errorprone.main>
     <errorprone.tests>-Xep:NullAway:OFF</errorprone.tests>
     <nullaway.version>0.12.10</nullaway.version>
     <!-- -Dcountersign.ci=true turns every skipped check into a failure. -->
@@ -361,7 +362,7 @@
             <!-- Else each kind of concatenation generates code as a node starts. -->
             <arg>-XDstringConcat=inline</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne ${errorprone.options} -Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true</arg>
+            <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.main}</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -433,7 +434,7 @@
 
   <profiles>
     <profile>
-      <!-- A build that runs no tests, as the launcher's first one, does not wait for their lint. -->
+      <!-- A build that runs no tests does not wait for their lint. -->
       <id>skip-tests</id>
       <activation>
         <property>
@@ -442,6 +443,14 @@
       </activation>
       <properties>
         <errorprone.tests>-XepDisableAllChecks</errorprone.tests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The build of deploy/bin/countersign: no tests and no lint, which belong to mvn verify. -->
+      <id>launcher</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <errorprone.main>-XepDisableAllChecks</errorprone.main>
       </properties>
     </profile>
     <profile>

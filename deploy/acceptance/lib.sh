@@ -82,7 +82,7 @@ trap 'exit 143' TERM INT HUP
 # Class path of the modules' classes and tests with all libraries, for programs that drive many cases in one JVM.
 test_classpath() {
   local path="" m
-  [ -f "$root/deploy/target/test.classpath" ] || fail "run 'mvn verify' first: deploy/target/test.classpath is missing"
+  [ -f "$root/deploy/target/test.classpath" ] && [ -d "$root/deploy/target/test-classes" ] || fail "run 'mvn verify' first: the tests are not built"
   for m in deploy deploy/lab deploy/cli deploy/service deploy/node deploy/client coordinator authorizing-agent signing-device protocol; do
     path="$path:$root/$m/target/classes:$root/$m/target/test-classes"
   done
