@@ -69,7 +69,13 @@
                   <arg line="rev-parse --short=12 HEAD"/>
                 </exec>
                 <property name="git.commit" value=""/>
-                <echo file="${project.build.outputDirectory}/io/countersign/deploy/cli/build.properties" message="commit=${git.commit}"/>
+                <echo file="${project.build.directory}/commit/io/countersign/deploy/cli/build.properties" message="commit=${git.commit}"/>
+                <!-- Only if it differs: a newer file means a new jar, and then the modules after this one are compiled again. -->
+                <copy todir="${project.build.outputDirectory}" overwrite="true">
+                  <fileset dir="${project.build.directory}/commit">
+                    <different targetdir="${project.build.outputDirectory}"/>
+                  </fileset>
+                </copy>
               </target>
             </configuration>
           </execution>
