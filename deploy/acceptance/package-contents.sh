@@ -2,7 +2,8 @@
 # Part of coordinator-5-packages.sh, which has unpacked the tarball under $work/opt and the Debian package under $work/deb.
 unpacked=$(dirname "$(dirname "$installed")")
 
-lintian --fail-on error "$root/deploy/target/countersign.deb" >"$work/lintian" 2>&1 || fail "lintian: $(grep '^E:' "$work/lintian")"
+lintian --fail-on error "$root/deploy/target/countersign.deb" >"$work/lintian" 2>&1 &
+lintian=$!
 
 for jar in "$unpacked"/lib/*.jar; do
   case $jar in *-SNAPSHOT.jar) continue ;; esac
@@ -28,6 +29,9 @@ sed -e "s#/run/systemd/system#$work/systemd#" -e "s#/usr/lib/#$work/deb/usr/lib/
   -e "s#deb-systemd-invoke \(.*\) >/dev/null#echo \1#" "$work/control/prerm" >"$work/prerm"
 [ "$(sh "$work/prerm" remove)" = 'stop countersign@*.service' ] || fail "removal leaves the units running"
 [ -z "$(sh "$work/prerm" upgrade)" ] || fail "an upgrade stops the units"
-say "lintian finds no error, every library has its notice, all links lead somewhere, removal stops the units"
+say "every library has its notice, all links lead somewhere, removal stops the units"
 
 CS=$installed bash "$root/deploy/acceptance/tutorial.sh" || fail "the tutorial, with the tarball's launcher"
+
+wait "$lintian" || fail "lintian: $(grep '^E:' "$work/lintian")"
+say "lintian finds no error"
