@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -51,8 +52,13 @@ class ArchitectureTest {
           "deploy");
 
   private static final JavaClasses CLASSES =
-      new ClassFileImporter()
-          .importPaths(MODULES.stream().map(ArchitectureTest::classesOf).toList());
+      ArchConfiguration.withThreadLocalScope(
+          configuration -> {
+            // The rules need only the names of the libraries' classes.
+            configuration.setResolveMissingDependenciesFromClassPath(false);
+            return new ClassFileImporter()
+                .importPaths(MODULES.stream().map(ArchitectureTest::classesOf).toList());
+          });
 
   private static Path classesOf(String module) {
     return Path.of("..").resolve(module).resolve("target").resolve("classes");
