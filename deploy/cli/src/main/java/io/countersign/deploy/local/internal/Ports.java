@@ -1,6 +1,7 @@
 package io.countersign.deploy.local.internal;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
@@ -37,9 +38,11 @@ public final class Ports {
     return free;
   }
 
+  /** Tries both protocols, since guards and heartbeat sources listen on UDP. */
   private static boolean isFree(InetAddress address, int port) {
-    try (ServerSocket socket = new ServerSocket(port, 1, address)) {
-      return socket.isBound();
+    try (ServerSocket tcp = new ServerSocket(port, 1, address);
+        DatagramSocket udp = new DatagramSocket(port, address)) {
+      return tcp.isBound() && udp.isBound();
     } catch (IOException e) {
       return false;
     }
