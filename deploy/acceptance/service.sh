@@ -35,12 +35,11 @@ opens() {
   cmp -s body invoice || fail "$2 does not open"
 }
 header() { cut -d. -f1 "$1" | jose b64 dec -i - | jq -r ".$2"; }
-# jose_verifies JWS: with the published key that the JWS names.
+# jose_verifies JWS OPTION...: with the published key that the JWS names.
 jose_verifies() {
   answers 200 /v1/keys -H @local:demo
   jq --arg kid "$(header "$1" kid)" '.keys[] | select(.kid == $kid)' body >key.jwk
-  jose jws ver -i "$1" -k key.jwk -O payload || fail "jose does not verify $1"
-  cmp -s payload invoice || fail "$1 signs other data"
+  jose jws ver -i "$1" -k key.jwk "${@:2}" || fail "jose does not verify $1"
 }
 
 cs up --service --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --disarm-after 20s --wait 300
@@ -68,12 +67,14 @@ call local:demo decrypt billing archive backup backup.cut 422
 shows '.code == "decryption-failed"'
 say "curl encrypts and decrypts; a named key, the wrong direction and a cut stream are refused"
 
-call local:demo sign billing archive invoice invoice
-mv body data.jws
-jose_verifies data.jws
+answers 200 /v1/do -H @local:demo --data "$(jq '.op = "sign"' call.json)"
+jq -r .data body | base64 -d >data.jws
+jose_verifies data.jws -O payload
+cmp -s payload invoice || fail "data.jws signs other data"
 call local:demo sign pipeline customers artifact invoice
 mv body ring.jws
-jose_verifies ring.jws
+jose_verifies ring.jws -I invoice
+if jose jws ver -i ring.jws -k key.jwk -I call.json 2>/dev/null; then fail "jose accepts other data"; fi
 say "jose verifies the signatures of a data key ($(header data.jws alg)) and of a ring key ($(header ring.jws alg))"
 
 operate rotate '{"label": "invoices"}'
