@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
  * @param custody where shares are kept, and where they are to go
  * @param delegations the keys that nodes hold for people, and the roles
  * @param services the domains, nodes and engines of the crypto service
+ * @param software the builds that devices and services may run
  */
 public record AccessPolicy(
     List<Person> people,
@@ -29,7 +30,8 @@ public record AccessPolicy(
     List<Limits> limits,
     Custody custody,
     Delegations delegations,
-    Services services) {
+    Services services,
+    Software software) {
 
   /** The first version of configuration records that carries a policy and changes membership. */
   public static final int RECORD_VERSION = 3;
@@ -48,7 +50,7 @@ public record AccessPolicy(
     limits = List.copyOf(limits);
   }
 
-  /** Creates a policy with the default custody, and no delegations or services. */
+  /** Creates a policy with the default custody, and no delegations, services or builds. */
   public AccessPolicy(
       List<Person> people,
       List<Machine> machines,
@@ -67,7 +69,8 @@ public record AccessPolicy(
         limits,
         Custody.NONE,
         Delegations.NONE,
-        Services.NONE);
+        Services.NONE,
+        Software.NONE);
   }
 
   /** Creates a policy in which no key has limits. */
@@ -257,7 +260,8 @@ public record AccessPolicy(
         limits,
         custody,
         delegations,
-        services);
+        services,
+        software);
   }
 
   /** See {@link #with(Person)}. */
@@ -272,7 +276,8 @@ public record AccessPolicy(
         limits,
         custody,
         delegations,
-        services);
+        services,
+        software);
   }
 
   /** See {@link #with(Person)}. */
@@ -287,7 +292,8 @@ public record AccessPolicy(
         limits,
         custody,
         delegations,
-        services);
+        services,
+        software);
   }
 
   /** See {@link #with(Person)}. */
@@ -302,7 +308,8 @@ public record AccessPolicy(
         limits,
         custody,
         delegations,
-        services);
+        services,
+        software);
   }
 
   /** See {@link #with(Person)}. Empty limits remove the key's entry. */
@@ -319,7 +326,8 @@ public record AccessPolicy(
         entries,
         custody,
         delegations,
-        services);
+        services,
+        software);
   }
 
   /** Returns a copy with other manufacturers. */
@@ -334,7 +342,8 @@ public record AccessPolicy(
         limits,
         custody,
         delegations,
-        services);
+        services,
+        software);
   }
 
   /** Returns a copy with other classes. */
@@ -349,7 +358,8 @@ public record AccessPolicy(
         limits,
         custody,
         delegations,
-        services);
+        services,
+        software);
   }
 
   /** Returns a copy with another custody. */
@@ -364,7 +374,8 @@ public record AccessPolicy(
         limits,
         other,
         delegations,
-        services);
+        services,
+        software);
   }
 
   /** Returns a copy with a changed custody. */
@@ -384,7 +395,8 @@ public record AccessPolicy(
         limits,
         custody,
         change.apply(delegations),
-        services);
+        services,
+        software);
   }
 
   /** Returns a copy with changed services. */
@@ -399,7 +411,24 @@ public record AccessPolicy(
         limits,
         custody,
         delegations,
-        change.apply(services));
+        change.apply(services),
+        software);
+  }
+
+  /** Returns a copy that names other builds. */
+  public AccessPolicy with(Software other) {
+    return new AccessPolicy(
+        people,
+        machines,
+        requesters,
+        keys,
+        manufacturers,
+        classes,
+        limits,
+        custody,
+        delegations,
+        services,
+        other);
   }
 
   static <T> List<T> put(List<T> list, T entry, Function<T, String> name) {

@@ -24,7 +24,11 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
       Edits<AccessPolicy.Limits> limits,
       CustodyDelta custody,
       DelegationsDelta delegations,
-      ServicesDelta services) {}
+      ServicesDelta services,
+      SoftwareDelta software) {}
+
+  /** The changes of the list of {@link Software}. */
+  record SoftwareDelta(Edits<Software.Build> builds) {}
 
   /** The changes of each list of {@link Services}. */
   record ServicesDelta(
@@ -119,7 +123,8 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
             Edits.between(was.limits(), is.limits()),
             CustodyDelta.between(was.custody(), is.custody()),
             DelegationsDelta.between(was.delegations(), is.delegations()),
-            ServicesDelta.between(was.services(), is.services())),
+            ServicesDelta.between(was.services(), is.services()),
+            new SoftwareDelta(Edits.between(was.software().builds(), is.software().builds()))),
         Map.of());
   }
 
@@ -149,6 +154,7 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
             policy.limits().applyTo(was.limits()),
             policy.custody().applyTo(was.custody()),
             policy.delegations().applyTo(was.delegations()),
-            policy.services().applyTo(was.services())));
+            policy.services().applyTo(was.services()),
+            new Software(policy.software().builds().applyTo(was.software().builds()))));
   }
 }

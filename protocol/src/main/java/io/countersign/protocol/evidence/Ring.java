@@ -414,6 +414,11 @@ public final class Ring {
     return view.policy.services();
   }
 
+  /** Returns the builds that devices and services may run. */
+  public Software software() {
+    return view.policy.software();
+  }
+
   /** Returns the unrevoked service nodes of a domain. */
   public List<Party> servicesOf(String domain) {
     RingView now = view;

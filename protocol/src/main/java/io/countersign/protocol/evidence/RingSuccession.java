@@ -9,7 +9,8 @@ import java.util.List;
  * admin key and change guard policies. A record that would leave the ring unable to sign another is
  * rejected, because that could never be repaired. The rules for members depend on the version:
  * {@link FixedMembershipRules} before version 3, then {@link MembershipRules}, {@link PolicyRules},
- * {@link CustodyRules}, {@link DelegationRules}, {@link ServiceRules} and {@link QuorumRules}.
+ * {@link CustodyRules}, {@link DelegationRules}, {@link ServiceRules}, {@link SoftwareRules} and
+ * {@link QuorumRules}.
  */
 final class RingSuccession {
   private RingSuccession() {}
@@ -64,6 +65,7 @@ final class RingSuccession {
       CustodyRules.check(before, next);
       DelegationRules.check(before, next);
       ServiceRules.check(before, next);
+      SoftwareRules.check(before, next);
       checkUsable(next);
       QuorumRules.check(before, next);
     }
@@ -76,6 +78,7 @@ final class RingSuccession {
     CustodyRules.checkFirst(first);
     DelegationRules.check(first);
     ServiceRules.check(first);
+    SoftwareRules.check(first);
     QuorumRules.checkFirst(first);
   }
 

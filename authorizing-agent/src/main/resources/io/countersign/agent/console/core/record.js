@@ -14,6 +14,7 @@ import { readJson, readVersioned, shaped } from './json.js';
  * @property {Record<string, any[]>} custody
  * @property {Record<string, any[]>} delegations
  * @property {Record<string, any[]>} services
+ * @property {Record<string, any[]>} software
  */
 
 /**
@@ -53,6 +54,7 @@ const NO_POLICY = {
   custody: { reshares: [], leaving: [], keys: [], copies: [], restores: [], origins: [] },
   delegations: { held: [], roles: [], services: [], revoked: [], served: [] },
   services: { domains: [], nodes: [], engines: [], exports: [] },
+  software: { builds: [] },
 };
 
 /** @param {any} record @param {string} hash @param {Lists} lists @param {Policy} policy @returns {State} */

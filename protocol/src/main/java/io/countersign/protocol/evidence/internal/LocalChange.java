@@ -103,6 +103,7 @@ public final class LocalChange {
         policy.limits(),
         policy.custody(),
         policy.delegations(),
-        policy.services());
+        policy.services(),
+        policy.software());
   }
 }

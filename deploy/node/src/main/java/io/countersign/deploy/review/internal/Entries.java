@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Services;
+import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
@@ -45,7 +46,8 @@ final class Entries {
           "revocation of delegation",
           "domain",
           "engine",
-          "export");
+          "export",
+          "build");
 
   private final Map<String, Map<String, Map<String, String>>> kinds = new LinkedHashMap<>();
 
@@ -87,7 +89,22 @@ final class Entries {
     entries.custody(policy.custody());
     entries.delegations(policy.delegations());
     entries.services(policy.services());
+    entries.software(policy.software());
     return entries.kinds;
+  }
+
+  private void software(Software all) {
+    for (Software.Build build : all.builds()) {
+      entry("build", build.hash())
+          .put(
+              "use",
+              all.former().contains(build)
+                  ? "allowed until the update is finished"
+                  : "to run on every node, with access to shares and keys")
+          .put("version", build.version())
+          .put("SHA-256 of the tarball", build.tarball())
+          .put("size of the tarball", build.size() == 0 ? "" : build.size() + " bytes");
+    }
   }
 
   private void services(Services all) {

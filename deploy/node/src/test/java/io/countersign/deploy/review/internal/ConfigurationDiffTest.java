@@ -17,6 +17,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Services;
+import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
@@ -217,7 +218,8 @@ class ConfigurationDiffTest {
                 List.of(new Services.Domain("live", false, "root", "00", 1)),
                 List.of(new Services.Node("one", "live")),
                 List.of(new Services.Engine("hsm", "live", "pkcs11", "00", false)),
-                List.of(new Services.Export("live", "archive", 1, "00", 60)))));
+                List.of(new Services.Export("live", "archive", 1, "00", 60))),
+            new Software(List.of(new Software.Build("00", "1.0", "00", 1)))));
   }
 
   /** Returns, by path, the copies of a value that differ from it in one place. */
