@@ -1,0 +1,225 @@
+package io.countersign.protocol.internal.licence;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.interfaces.RSAPublicKey;
+import java.security.spec.RSAPublicKeySpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.bouncycastle.util.BigIntegers;
+
+/**
+ * A terminal's trusted keys: a JWK Set (RFC 7517), or PEM blocks {@code PUBLIC KEY}.
+ *
+ * <p>A JWK may have the members "issuer" and "products", which narrow what it is trusted for, and
+ * {@code exp}. One with {@code "purpose": "link"} is a service's key, and never verifies a licence.
+ *
+ * @param linkKeys the public keys of services that deliver packages, each a JWK as JSON text
+ */
+public record Trust(List<Issuer> issuers, List<String> linkKeys) {
+  private static final String CHECK = "licence:trust";
+  private static final int MAX_BYTES = 1 << 20;
+  private static final int LEAST_BITS = 2048;
+  private static final String PURPOSE = "purpose";
+  private static final String LICENCE = "licence";
+  private static final String LINK = "link";
+  private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
+  private static final Pattern PEM =
+      Pattern.compile("-----BEGIN ([A-Z0-9 ]++)-----([^-]*+)(-----END \\1-----)?");
+
+  /**
+   * A key that signs licences.
+   *
+   * @param name the issuer that its statements must name; empty for any
+   * @param products empty for all
+   * @param until the second from which the key is not trusted
+   */
+  public record Issuer(RSAPublicKey key, String name, List<String> products, long until) {
+    public Issuer {
+      products = List.copyOf(products);
+      products.forEach(product -> Name.require("a trusted product", product));
+      require(key.getModulus().bitLength() >= LEAST_BITS, "an issuer's key has under 2048 bits");
+    }
+
+    /** Trusts a key without an end. */
+    public Issuer(RSAPublicKey key, String name, List<String> products) {
+      this(key, name, products, Long.MAX_VALUE);
+    }
+
+    private Map<String, Object> toJwk() {
+      Map<String, Object> jwk = new TreeMap<>(members(key));
+      jwk.putAll(Map.of("kid", keyId(key), "alg", Statement.ALGORITHM, PURPOSE, LICENCE));
+      if (!name.isEmpty()) {
+        jwk.put("issuer", name);
+      }
+      if (!products.isEmpty()) {
+        jwk.put("products", products);
+      }
+      if (until != Long.MAX_VALUE) {
+        jwk.put("exp", until);
+      }
+      return jwk;
+    }
+  }
+
+  public Trust {
+    issuers = List.copyOf(issuers);
+    linkKeys = List.copyOf(linkKeys);
+    linkKeys.forEach(key -> requirePublic(object(key)));
+  }
+
+  /** Trusts one key for everything. */
+  public static Trust of(RSAPublicKey key) {
+    return new Trust(List.of(new Issuer(key, "", List.of())), List.of());
+  }
+
+  /** Returns these keys and a service's key. */
+  public Trust withLinkKey(String key) {
+    List<String> all = new ArrayList<>(linkKeys);
+    all.add(key);
+    return new Trust(issuers, all);
+  }
+
+  /** Returns the {@code kid} of an issuer's key. */
+  public static String keyId(RSAPublicKey key) {
+    return BASE64.encodeToString(Octets.of(Json.write(members(key))).sha256().toByteArray());
+  }
+
+  private static Map<String, String> members(RSAPublicKey key) {
+    return Map.of(
+        "kty", "RSA", "n", number(key.getModulus()), "e", number(key.getPublicExponent()));
+  }
+
+  private static String number(BigInteger value) {
+    return BASE64.encodeToString(BigIntegers.asUnsignedByteArray(value));
+  }
+
+  private static BigInteger number(JsonNode member) {
+    return new BigInteger(1, Base64.getUrlDecoder().decode(member.asText()));
+  }
+
+  private static ObjectNode object(String json) {
+    return Json.read(CHECK, json.getBytes(StandardCharsets.UTF_8), ObjectNode.class);
+  }
+
+  private static void requirePublic(JsonNode jwk) {
+    require(jwk.path("kty").isTextual(), "a trusted key must be a JWK, with the member kty");
+    require(
+        Stream.of("d", "p", "q", "k").noneMatch(jwk::has),
+        "a trust file lists only public keys, and this key is secret");
+  }
+
+  /** Returns the file's text, a JWK Set. */
+  public String encode() throws IOException {
+    List<Object> keys = new ArrayList<>();
+    issuers.forEach(issuer -> keys.add(issuer.toJwk()));
+    linkKeys.forEach(key -> keys.add(object(key).put(PURPOSE, LINK)));
+    return Json.pretty().writeValueAsString(Map.of("keys", keys)) + "\n";
+  }
+
+  /**
+   * Reads a trust file.
+   *
+   * @throws EvidenceException {@code licence:trust}
+   */
+  public static Trust read(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      require(bytes.length <= MAX_BYTES, "a trust file has at most 1 MiB");
+      return parse(Licences.text(bytes));
+    }
+  }
+
+  /** Reads the text of a trust file, as {@link #read}. */
+  public static Trust parse(String text) {
+    Trust trust;
+    try {
+      trust = text.stripLeading().startsWith("{") ? ofJwks(text) : ofPem(text);
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      throw new EvidenceException(
+          CHECK,
+          "a key in the trust file is damaged or not RSA: "
+              + Name.printable(String.valueOf(e.getMessage())));
+    }
+    require(
+        !trust.issuers.isEmpty() || !trust.linkKeys.isEmpty(),
+        "the trust file has no key: write one with 'countersign release trust'");
+    return trust;
+  }
+
+  private static Trust ofPem(String text) throws GeneralSecurityException {
+    List<Issuer> issuers = new ArrayList<>();
+    for (Matcher block = PEM.matcher(text); block.find(); ) {
+      require(
+          block.group(1).equals("PUBLIC KEY") && block.group(3) != null,
+          "a trust file in PEM has only complete blocks of type PUBLIC KEY");
+      byte[] der = Base64.getDecoder().decode(block.group(2).replaceAll("\\s", ""));
+      RSAPublicKey key =
+          (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(new X509EncodedKeySpec(der));
+      issuers.add(new Issuer(key, "", List.of()));
+    }
+    return new Trust(issuers, List.of());
+  }
+
+  private static Trust ofJwks(String text) throws GeneralSecurityException {
+    JsonNode root = object(text);
+    List<Issuer> issuers = new ArrayList<>();
+    List<String> linkKeys = new ArrayList<>();
+    for (JsonNode entry : root.has("kty") ? List.of(root) : root.path("keys")) {
+      requirePublic(entry);
+      String purpose = entry.path(PURPOSE).asText(LICENCE);
+      if (purpose.equals(LINK)) {
+        linkKeys.add(entry.toString());
+      } else {
+        require(
+            purpose.equals(LICENCE) && entry.path("kty").asText().equals("RSA"),
+            "a trusted key is an RSA key of purpose licence, or has the purpose link");
+        issuers.add(issuer(entry));
+      }
+    }
+    return new Trust(issuers, linkKeys);
+  }
+
+  private static Issuer issuer(JsonNode entry) throws GeneralSecurityException {
+    JsonNode listed = entry.path("products");
+    require(
+        !entry.has("product")
+            && (listed.isMissingNode() || (listed.isArray() && !listed.isEmpty())),
+        "write a key's products as \"products\": [\"NAME\"], or leave that out for all");
+    List<String> products = new ArrayList<>();
+    listed.forEach(product -> products.add(product.asText()));
+    return new Issuer(
+        (RSAPublicKey)
+            KeyFactory.getInstance("RSA")
+                .generatePublic(
+                    new RSAPublicKeySpec(number(entry.path("n")), number(entry.path("e")))),
+        entry.has("issuer") ? Name.require("a trusted issuer", entry.get("issuer").asText()) : "",
+        products,
+        entry.has("exp") ? entry.get("exp").asLong() : Long.MAX_VALUE);
+  }
+
+  private static void require(boolean holds, String detail) {
+    if (!holds) {
+      throw new EvidenceException(CHECK, detail);
+    }
+  }
+}
