@@ -43,9 +43,10 @@ public final class Audit implements Closeable {
   private final Optional<Forwarder> forwarder;
   private final Usage usage;
   private final Strangers strangers = new Strangers();
+  private final Denials denials = new Denials();
   private final AtomicBoolean failing = new AtomicBoolean();
 
-  /** One thread may wait for the collector while the other sums up the strangers. */
+  /** One thread may wait for the collector while the other sums up the omitted calls. */
   private final ScheduledExecutorService timer =
       Executors.newScheduledThreadPool(
           2,
@@ -86,7 +87,7 @@ public final class Audit implements Closeable {
             .collector()
             .map(to -> new Forwarder(segments, folder.resolve("syslog.json"), to, node));
     Audit audit = new Audit(log, segments, forwarder, clock);
-    audit.repeat(60, audit::sumUpStrangers);
+    audit.repeat(60, audit::sumUp);
     forwarder.ifPresent(one -> audit.repeat(1, () -> one.forward(log.head().n())));
     return audit;
   }
@@ -150,7 +151,8 @@ public final class Audit implements Closeable {
   }
 
   /**
-   * Records and meters a call of an authenticated caller, as {@link #record} does.
+   * Records and meters a call of an authenticated caller, as {@link #record} does. Denied and
+   * malformed calls beyond the caller's limit are only counted.
    *
    * @param op one of a fixed set of names, never the caller's own text
    * @param outcome {@link #OK}, or the code of the refusal
@@ -159,10 +161,13 @@ public final class Audit implements Closeable {
    */
   public CompletableFuture<Void> call(
       String caller, String op, String outcome, long bytes, Map<String, Object> details) {
+    usage.count(caller, op, outcome.equals(OK), bytes);
+    if (denials.omits(caller, op, outcome)) {
+      return CompletableFuture.completedFuture(null);
+    }
     Map<String, Object> body = new HashMap<>(details);
     body.replaceAll((key, value) -> value instanceof String text ? cut(text) : value);
     body.putAll(Map.of("caller", caller, "op", op, "outcome", outcome, "bytes", bytes));
-    usage.count(caller, op, outcome.equals(OK), bytes);
     return record(LogEntry.of("call", body));
   }
 
@@ -189,8 +194,9 @@ public final class Audit implements Closeable {
     }
   }
 
-  private void sumUpStrangers() {
+  private void sumUp() {
     strangers.sumUp().ifPresent(this::recordLater);
+    denials.sumUp().forEach(this::recordLater);
   }
 
   private void recordLater(LogEntry entry) {
@@ -215,7 +221,7 @@ public final class Audit implements Closeable {
   public void close() throws IOException {
     timer.shutdown();
     forwarder.ifPresent(Forwarder::close);
-    sumUpStrangers();
+    sumUp();
     committer.close();
   }
 }

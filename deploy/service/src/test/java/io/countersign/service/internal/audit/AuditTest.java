@@ -189,6 +189,34 @@ class AuditTest {
   }
 
   @Test
+  void aCallersDenialsAreBoundedWithoutHidingOtherCalls() throws Exception {
+    Audit audit = start();
+    for (int i = 0; i < 5000; i++) {
+      var unused = audit.call("local:a", "encrypt", "denied", 0, Map.of());
+    }
+    audit.call("local:a", "decrypt", "decryption-failed", 0, Map.of()).join();
+    audit.call("local:a", "decrypt", Audit.OK, 0, Map.of()).join();
+    audit.call("local:b", "encrypt", "denied", 0, Map.of()).join();
+    audit.close();
+
+    List<String> lines = audit.tail(1000);
+    assertThat(lines).filteredOn(line -> line.contains("\"call\"")).hasSize(103);
+    assertThat(lines.get(0)).contains("calls-omitted", "local:a", "encrypt:denied=4900");
+    assertThat(audit.usage().lines()).contains(new Usage.Line("local:a", "encrypt", 5000, 5000, 0));
+  }
+
+  @Test
+  void aCallersDenialsGetEntriesAgainInTheNextPeriod() {
+    Denials denials = new Denials();
+    IntStream.range(0, Denials.PER_CALLER).forEach(i -> denials.omits("local:a", "do", "denied"));
+    assertThat(denials.omits("local:a", "do", "bad-request")).isTrue();
+
+    assertThat(denials.sumUp()).hasSize(1);
+    assertThat(denials.omits("local:a", "do", "denied")).isFalse();
+    assertThat(denials.sumUp()).isEmpty();
+  }
+
+  @Test
   void strangersAreCountedButCannotFillTheLog() throws Exception {
     Audit audit = start();
     for (int i = 0; i < 10_000; i++) {
