@@ -26,6 +26,7 @@ final class Stages<K> {
 
   private State state = State.SEALED;
   private String reason = "the service has started";
+  private String nextStep = "run 'countersign service unseal'";
   private String request = "";
   private @Nullable Attempt attempt;
   private @Nullable K keys;
@@ -42,7 +43,7 @@ final class Stages<K> {
   synchronized View view() {
     String why =
         switch (state) {
-          case SEALED -> "sealed (" + reason + "): run 'countersign service unseal'";
+          case SEALED -> "sealed (" + reason + "): " + nextStep;
           case UNSEALING -> "unsealing: " + reason;
           case QUIESCING, STOPPED -> state.label() + ": run 'countersign service start'";
           case RUNNING -> "";
@@ -106,6 +107,14 @@ final class Stages<K> {
       }
       noteSealed("unsealing failed: " + why);
     }
+  }
+
+  /** Seals a service whose requests the ring refuses, so that unsealing it would not help. */
+  void sealRevoked() {
+    synchronized (this) {
+      nextStep = "use another service of the domain, and stop this node";
+    }
+    seal("a coordinator reports that the ring has revoked or replaced this service");
   }
 
   private void enter(State next, String why) {

@@ -85,7 +85,7 @@ final class Upkeep {
 
   private void sealIfRevoked() throws InterruptedException {
     if (stages.view().state() != State.SEALED && revocation.isRevoked()) {
-      stages.seal("a coordinator reports that the ring has revoked or replaced this service");
+      stages.sealRevoked();
     }
   }
 

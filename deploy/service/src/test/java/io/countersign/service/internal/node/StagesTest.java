@@ -63,6 +63,18 @@ class StagesTest {
   }
 
   @Test
+  void aRevokedServiceDoesNotAdviseUnsealing() {
+    assertThat(stages.view().reason()).contains("service unseal");
+    unseal("keys");
+    stages.sealRevoked();
+
+    assertThat(wiped).containsExactly("keys");
+    assertThat(stages.view().reason())
+        .contains("revoked", "another service")
+        .doesNotContain("unseal");
+  }
+
+  @Test
   void withoutItsLogAServiceOnlySeals() {
     unseal("keys");
     diskFull = true;
