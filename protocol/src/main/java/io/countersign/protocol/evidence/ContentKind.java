@@ -25,7 +25,9 @@ public enum ContentKind {
   /** The ResponseData of an OCSP response (RFC 6960). */
   OCSP("ocsp"),
   /** A CertificationRequestInfo (RFC 2986). */
-  CSR("csr");
+  CSR("csr"),
+  /** A JWS of the type of a software licence or a latest statement. */
+  LICENCE("licence");
 
   private final String purpose;
 

@@ -23,6 +23,8 @@ final class JwsContent {
   private static final Pattern ALGORITHM = Pattern.compile("\"alg\"\\s*:");
   private static final Pattern UNENCODED = Pattern.compile("\"b64\"\\s*:\\s*false");
   private static final Pattern OWN_TYPE = Pattern.compile("\"typ\"\\s*:\\s*\"countersign-");
+  private static final Pattern LICENCE_TYPE =
+      Pattern.compile("\"typ\"\\s*:\\s*\"countersign-(licence|latest)\\+jws\"");
 
   private final String encodedHeader;
   private final String header;
@@ -71,6 +73,9 @@ final class JwsContent {
   }
 
   private ContentKind claimedKind() {
+    if (LICENCE_TYPE.matcher(header).find()) {
+      return ContentKind.LICENCE;
+    }
     return OWN_TYPE.matcher(header).find() ? ContentKind.ADMIN : ContentKind.JWS;
   }
 

@@ -24,7 +24,7 @@ public final class KeyRevision {
   /**
    * @param digestOnly as in {@link KeyRecord}; ignored without the purpose {@code document}
    * @throws EvidenceException {@code ring-record:change} for the admin key, a deleted key, or the
-   *     purpose {@code admin}, and to or from the purpose {@code unwrap}
+   *     purpose {@code admin}, and to or from the purposes {@code unwrap} and {@code licence}
    */
   public static KeyRevision of(Ring.KeySet key, Purposes purposes, boolean digestOnly) {
     require(!key.name().equals(RingRecord.SWA), "the purpose of the admin key swa never changes");
@@ -34,6 +34,9 @@ public final class KeyRevision {
     require(
         !last.unwraps() && !purposes.contains(Purposes.UNWRAP),
         "no key gains or loses the purpose unwrap: make a new key with 'countersign admin add-key'");
+    require(
+        !last.purposes().contains(Purposes.LICENCE) && !purposes.contains(Purposes.LICENCE),
+        "no key gains or loses the purpose licence: make a new key with 'countersign admin add-key'");
     return new KeyRevision(
         key,
         new KeyRecord(

@@ -22,15 +22,31 @@ public record Purposes(List<String> names) {
   /** The purpose of a key that opens capsules and never signs. It is never combined either. */
   public static final String UNWRAP = "unwrap";
 
+  /**
+   * The purpose of a key that signs only licences. It is never combined: others could forge one.
+   */
+  public static final String LICENCE = "licence";
+
   public static final List<String> KNOWN =
-      List.of(DOCUMENT, ADMIN, "x509", "crl", "ocsp", "csr", "cms", "jws", "timestamp", UNWRAP);
+      List.of(
+          DOCUMENT,
+          ADMIN,
+          "x509",
+          "crl",
+          "ocsp",
+          "csr",
+          "cms",
+          "jws",
+          "timestamp",
+          UNWRAP,
+          LICENCE);
 
   private static final List<String> OF_VERSION_1 =
       List.of(DOCUMENT, ADMIN, "x509", "crl", "cms", "jws", "timestamp");
 
   /**
-   * @throws IllegalArgumentException if there is no name, one is unknown, or {@code admin} or
-   *     {@code unwrap} is not alone
+   * @throws IllegalArgumentException if there is no name, one is unknown, or {@code admin}, {@code
+   *     unwrap} or {@code licence} is not alone
    */
   public Purposes {
     String known = "; the purposes are " + String.join(", ", KNOWN);
@@ -44,7 +60,7 @@ public record Purposes(List<String> names) {
       }
     }
     names = KNOWN.stream().filter(names::contains).toList();
-    for (String alone : List.of(ADMIN, UNWRAP)) {
+    for (String alone : List.of(ADMIN, UNWRAP, LICENCE)) {
       if (names.contains(alone) && names.size() > 1) {
         throw new IllegalArgumentException("purpose " + alone + " cannot be combined with another");
       }

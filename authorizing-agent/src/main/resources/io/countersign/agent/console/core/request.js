@@ -30,7 +30,7 @@ const VALIDITY = { v: Number, key: String, requester: String, notBefore: Number,
 const REQUEST = { ...DOCUMENT, ...VALIDITY, mode: String, form: String, nonce: String };
 const BATCH = { v: Number, entries: [{ ...DOCUMENT, content: String }] };
 const GRANT = { ...VALIDITY, purposes: [String], count: Number };
-const USABLE = ['document', 'x509', 'crl', 'ocsp', 'csr', 'cms', 'jws', 'timestamp'];
+const USABLE = ['document', 'x509', 'crl', 'ocsp', 'csr', 'cms', 'jws', 'timestamp', 'licence'];
 const LAST_SECOND = 253_402_300_799;
 
 /** Returns true if the text has a character that could hide or reorder others. @param {string} text */

@@ -1,5 +1,7 @@
 // Compares a request with the approver's own files, which are read in this page and sent nowhere.
-import { isDocument } from '../core/digest.js';
+import { fromBase64url, fromUtf8 } from '../core/bytes.js';
+import { hashFile, isDocument } from '../core/digest.js';
+import { readJson } from '../core/json.js';
 import { fill, h, safeText } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { badge, button, card, errorNotice, field, notice } from '../ui/parts.js';
@@ -86,6 +88,20 @@ export function oneCopy(request, indirect, found) {
       ? [' The request signs a file in a signature format, which this page cannot compare. Check the hash above, or use ', h('code', {}, 'countersign approve --document FILE'), '.']
       : ' Ask the requester why, before you decide.';
     return { match: 'differs', message: notice('bad', 'This is not the document', safeText(file.name), ' has another digest.', hint) };
+  };
+}
+
+/**
+ * Compares a file with the hash in a licence or a latest statement.
+ * @param {Uint8Array} content the JWS signing input
+ * @returns {Compare}
+ */
+export function packageCopy(content) {
+  return async ([file], watch) => {
+    const { sha256 } = readJson('licence:form', fromBase64url(fromUtf8(content).split('.')[1] ?? ''));
+    return (await hashFile(file, 'SHA-256', watch)) === sha256
+      ? { match: 'matches', message: notice('ok', 'This is the package', safeText(file.name), ' has the SHA-256 that is to be signed.') }
+      : { match: 'differs', message: notice('bad', 'This is not the package', safeText(file.name), ' has another SHA-256. Ask the requester why, before you decide.') };
   };
 }
 

@@ -10,7 +10,7 @@ import { hashWords } from '../core/words.js';
 import { dateTime, fill, h, safeText, time } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { button, card, empty, errorNotice, facts, icon, notice, pageHead } from '../ui/parts.js';
-import { batchCopies, copiesCard, oneCopy } from './copies.js';
+import { batchCopies, copiesCard, oneCopy, packageCopy } from './copies.js';
 import { decisionCard } from './decision.js';
 import { batchList, decoded, downloadLink, grantTerms, preview, review, reviewed, sentence, sizeOf, warningList } from './document.js';
 import { staleNotice } from './live.js';
@@ -118,7 +118,9 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
       request.size >= 0 && h('div', {}, button('Send it to the server for a description', describe)));
   }
   const copies = !grant && !['admin', 'unlock', 'unwrap'].includes(request.purpose) && copiesCard({
-    compare: batch && list ? batchCopies(batch, list.marks) : oneCopy(request, request.form === 'digest' || ['signing-input', 'cms', 'jws'].includes(described?.kind ?? ''), showCopy),
+    compare: batch && list ? batchCopies(batch, list.marks)
+      : content && request.purpose === 'licence' ? packageCopy(content)
+      : oneCopy(request, request.form === 'digest' || ['signing-input', 'cms', 'jws'].includes(described?.kind ?? ''), showCopy),
     several: Boolean(batch), spoken: request.size < 0 ? request : null, onMatch, signal,
   });
   const page = h('div', { class: 'stack' }, back(),

@@ -26,6 +26,7 @@ import io.countersign.deploy.cli.internal.inbox.WatchCommand;
 import io.countersign.deploy.cli.internal.inbox.WithdrawCommand;
 import io.countersign.deploy.cli.internal.node.NodeCommands;
 import io.countersign.deploy.cli.internal.pkcs11.Pkcs11Commands;
+import io.countersign.deploy.cli.internal.release.ReleaseCommand;
 import io.countersign.deploy.cli.internal.ring.DoctorCommand;
 import io.countersign.deploy.cli.internal.ring.DownCommand;
 import io.countersign.deploy.cli.internal.ring.RingCommand;
@@ -96,6 +97,7 @@ public final class CountersignCommand implements Runnable {
                   CaCommands.class,
                   Pkcs11Commands.class,
                   KeyCommands.class)),
+          new Group("Release software", List.of(ReleaseCommand.class)),
           new Group(
               "Approve",
               List.of(

@@ -3,8 +3,11 @@ package io.countersign.protocol.internal.licence;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.nio.charset.StandardCharsets;
 import java.security.interfaces.RSAPublicKey;
+import java.util.Arrays;
 import java.util.Set;
 
 /**
@@ -30,6 +33,31 @@ public sealed interface Statement permits Licence, Latest {
 
   /** Returns the first second in which the statement is no longer valid. */
   long until();
+
+  /** Returns the name of the request for it, which lists show and machines' rules match. */
+  default String title() {
+    return "%s %s %s"
+        .formatted(this instanceof Licence ? "licence" : "latest", product(), version());
+  }
+
+  /**
+   * Checks that a request asks a key for exactly one statement, under its title.
+   *
+   * @throws EvidenceException as {@link #unverified}
+   */
+  static void requireRequest(SigningRequest request, RSAPublicKey key, byte[] content) {
+    Statement statement = ofSigningInput(content);
+    Fields.require(
+        Arrays.equals(statement.unsigned(key).octets(), content),
+        "it names another key, or its JSON is not in the standard form");
+    Fields.require(
+        request.algorithm() == SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256
+            && request.name().equals(statement.title()),
+        "the request needs PKCS #1 v1.5 with SHA-256, and the name '" + statement.title() + "'");
+    Fields.require(
+        !(statement instanceof Latest latest) || latest.issued() <= request.notAfter(),
+        "a latest statement cannot be signed in advance");
+  }
 
   /** Returns the JWS to be signed by this key. */
   default Jws.Unsigned unsigned(RSAPublicKey key) {

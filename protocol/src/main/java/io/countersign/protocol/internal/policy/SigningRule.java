@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -39,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code unlock}: an {@link UnlockDocument}, for any key. No device signs it either.
  *   <li>{@code unwrap}: an {@link UnwrapDocument} whose capsule was made for this request's key and
  *       requester. A key of that purpose signs nothing, and takes no batch or grant.
+ *   <li>{@code licence}: the signing input of a {@link Statement}, under the name that says what it
+ *       is.
  * </ul>
  */
 public final class SigningRule {
@@ -196,7 +199,23 @@ public final class SigningRule {
     if (request.purpose().equals(Purposes.ADMIN) && !isRingRecord(request)) {
       return checkRevision(key, request, bytes);
     }
+    if (request.purpose().equals(Purposes.LICENCE)) {
+      return checkLicence(key, request, bytes);
+    }
     return checkTyped(key.record(), request.purpose(), bytes);
+  }
+
+  private static Optional<Violation> checkLicence(
+      Ring.KeySet key, SigningRequest request, byte[] content) {
+    try {
+      Statement.requireRequest(request, key.publicKey(), content);
+      return Optional.empty();
+    } catch (EvidenceException e) {
+      return violation(
+          Reason.KIND,
+          "key %s signs only licences: use 'countersign release' (%s)"
+              .formatted(key.name(), e.getMessage()));
+    }
   }
 
   private static Optional<Violation> checkUnlock(SigningRequest request, @Nullable Octets content) {

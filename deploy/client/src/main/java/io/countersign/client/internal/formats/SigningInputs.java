@@ -1,7 +1,10 @@
 package io.countersign.client.internal.formats;
 
+import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +32,12 @@ public final class SigningInputs {
       return Optional.empty();
     }
     Optional<byte[]> bytes = content.map(Octets::toByteArray);
+    if (bytes.isPresent() && request.purpose().equals(Purposes.LICENCE)) {
+      String stated = Statement.ofSigningInput(bytes.get()).sha256();
+      return stated.equals(DocumentDigests.hash("SHA-256", document).hex())
+          ? Optional.of(Purposes.LICENCE)
+          : Optional.empty();
+    }
     for (SignatureFormat format : Formats.all()) {
       if (bytes.isPresent()
           ? format.describe(bytes.get()).isPresent() && format.isFor(bytes.get(), document)

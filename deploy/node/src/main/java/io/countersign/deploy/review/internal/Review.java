@@ -73,6 +73,7 @@ public record Review(
     return switch (kind) {
       case X509, CRL, CSR, OCSP, CMS, TIMESTAMP -> Asn1Review.of(kind, bytes, page);
       case JWS, ADMIN -> TextReview.jws(bytes, page);
+      case LICENCE -> LicenceReview.of(ring, bytes, page);
       case UNREADABLE -> {
         page.warn("it resembles a certificate, token or the like, but cannot be read as one");
         yield TextReview.of(bytes, page);

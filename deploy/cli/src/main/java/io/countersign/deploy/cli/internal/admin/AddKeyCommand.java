@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -53,10 +54,10 @@ final class AddKeyCommand implements Callable<Integer> {
 
   @Option(
       names = "--purpose",
-      paramLabel = "unwrap",
+      paramLabel = "unwrap|licence",
       description =
-          "Add one key that unwraps secrets and never signs, with the size, devices and threshold"
-              + " of the admin key. The devices must be on this machine.")
+          "Add one key that unwraps secrets and never signs, or one that signs only licences, with"
+              + " the size, devices and threshold of the admin key. The devices must be on this machine.")
   private Optional<String> purpose = Optional.empty();
 
   @Option(
@@ -72,7 +73,7 @@ final class AddKeyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (purpose.isPresent()) {
-      return addUnwrapKey(purpose.get());
+      return addOfPurpose(purpose.get());
     }
     Clock clock = Clock.systemUTC();
     try (RingUpdater updater = RingUpdater.open(options, admin)) {
@@ -98,15 +99,16 @@ final class AddKeyCommand implements Callable<Integer> {
     }
   }
 
-  private int addUnwrapKey(String typed) throws IOException, InterruptedException {
-    if (!typed.strip().equalsIgnoreCase(Purposes.UNWRAP) || output.isPresent()) {
+  private int addOfPurpose(String typed) throws IOException, InterruptedException {
+    String wanted = typed.strip().toLowerCase(Locale.ROOT);
+    if (!List.of(Purposes.UNWRAP, Purposes.LICENCE).contains(wanted) || output.isPresent()) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "--purpose takes only unwrap, and no --output: describe other keys in a file, see"
+          "--purpose takes only unwrap or licence, and no --output: describe other keys in a file, see"
               + " docs/administration.md");
     }
     try (RingUpdater updater = RingUpdater.open(options, admin)) {
-      return add(KeyDealing.ofUnwrapKey(updater, options.home(), file.toString()), updater);
+      return add(KeyDealing.ofPurpose(updater, options.home(), file.toString(), wanted), updater);
     }
   }
 

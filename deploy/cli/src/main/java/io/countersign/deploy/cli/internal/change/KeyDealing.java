@@ -49,8 +49,10 @@ public final class KeyDealing {
     this.before = DealtKeys.of(file, updater.session().keys().records());
   }
 
-  /** Prepares a key of purpose unwrap with the size, devices and quorums of the admin key. */
-  public static KeyDealing ofUnwrapKey(RingUpdater updater, Path home, String name)
+  /**
+   * Prepares a key of purpose unwrap or licence, with the admin key's size, devices and quorums.
+   */
+  public static KeyDealing ofPurpose(RingUpdater updater, Path home, String name, String purpose)
       throws IOException {
     Ring ring = updater.ring();
     Ring.KeySet like = ring.swa();
@@ -61,7 +63,7 @@ public final class KeyDealing {
         ring = "%s"
         lead = "%s"
         keys = [{
-          name = "%s", purpose = unwrap, bits = %d, threshold = %d, quorum = %d
+          name = "%s", purpose = %s, bits = %d, threshold = %d, quorum = %d
           devices = ["%s"]
         }]
         """
@@ -69,13 +71,16 @@ public final class KeyDealing {
                 ring.name(),
                 devices.get(0),
                 Name.require("key", name),
+                purpose,
                 like.modulusBits(),
                 like.record().threshold(),
                 devices.stream().mapToInt(device -> ring.quorum(like, device)).min().orElseThrow(),
                 String.join("\", \"", devices));
     Path file = PrivateFiles.folder(updater.folder().run()).resolve(name + ".conf");
     PrivateFiles.replace(file, text);
-    Console.say("generating the key " + name + ", which unwraps secrets and never signs");
+    String does =
+        purpose.equals(Purposes.UNWRAP) ? "unwraps secrets and never signs" : "signs only licences";
+    Console.say("generating the key " + name + ", which " + does);
     return new KeyDealing(
         updater, new FurtherKeys(home, ring, line -> {}, Clock.systemUTC()), file);
   }
@@ -126,7 +131,9 @@ public final class KeyDealing {
   public static void requireVersion(String key, Purposes purposes, RingUpdater updater)
       throws IOException, InterruptedException {
     updater.requireVersion(
-        purposes.contains(Purposes.UNWRAP) ? AccessPolicy.RECORD_VERSION : purposes.recordVersion(),
+        purposes.contains(Purposes.UNWRAP) || purposes.contains(Purposes.LICENCE)
+            ? AccessPolicy.RECORD_VERSION
+            : purposes.recordVersion(),
         "of the purposes of key " + key);
   }
 

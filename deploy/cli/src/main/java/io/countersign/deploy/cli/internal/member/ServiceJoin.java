@@ -4,6 +4,7 @@ import io.countersign.deploy.cli.internal.change.KeyDealing;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
@@ -55,7 +56,7 @@ final class ServiceJoin {
     List<String> unused = options.keys(ring); // A wrong --key is refused before any dealing.
     if (home.isPresent() && ring.key(key).isEmpty()) {
       updater.requireVersion(AccessPolicy.RECORD_VERSION, "it adds a crypto service");
-      dealing = Optional.of(KeyDealing.ofUnwrapKey(updater, home.get(), key));
+      dealing = Optional.of(KeyDealing.ofPurpose(updater, home.get(), key, Purposes.UNWRAP));
       dealt = Optional.of(dealing.get().deal(transcript -> {}));
     } else {
       options.requireUnwrapKey(ring);

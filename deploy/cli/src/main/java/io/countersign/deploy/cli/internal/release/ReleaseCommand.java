@@ -1,0 +1,166 @@
+package io.countersign.deploy.cli.internal.release;
+
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
+import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.file.DocumentSource;
+import io.countersign.deploy.cli.internal.file.InputFile;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.RequestOptions;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.FrozenSigning;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.licence.Bundle;
+import io.countersign.protocol.internal.licence.Licence;
+import io.countersign.protocol.internal.licence.Version;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign release}: has the ring license a package, and writes its bundle. */
+@Command(
+    name = "release",
+    description = {
+      "License a software package for installation.",
+      "The result is a bundle, a tar file with the licence and the package, for 'countersign"
+          + " install'. The ring needs a key of purpose licence. See docs/releases.md.",
+      "Example: countersign release meter.tar.gz --product meter --version 2.1 --until 90d",
+      StatementJob.EXITS
+    },
+    subcommands = {LatestCommand.class, TrustCommand.class})
+public final class ReleaseCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private RequestOptions request = new RequestOptions();
+  @Mixin private LicenceKeyOption key = new LicenceKeyOption();
+
+  // The standard help options would take --version.
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help message and exit.")
+  @SuppressWarnings("UnusedVariable")
+  private boolean help;
+
+  @Parameters(arity = "0..1", paramLabel = "FILE", description = "The package, of less than 8 GiB.")
+  private String file = "";
+
+  @Option(
+      names = "--product",
+      paramLabel = "NAME",
+      description = "Name of the product, of a-z, 0-9 and '-'. Required.")
+  private String product = "";
+
+  @Option(
+      names = "--version",
+      paramLabel = "VERSION",
+      description = "Its version, such as 2.10.1 or 3.0-rc.1. Required.")
+  private String version = "";
+
+  @Option(
+      names = "--until",
+      paramLabel = "DATE",
+      description =
+          "The last day on which it can be installed, or a time, or a duration such as 90d. Required.")
+  private String until = "";
+
+  @Option(
+      names = "--to",
+      paramLabel = "SERIAL",
+      description = "The only terminal that may install it (default: all).")
+  private Optional<String> recipient = Optional.empty();
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "OUT",
+      description = "Where to write the bundle (default: FILE.bundle).")
+  private String output = "";
+
+  @Option(names = "--force", description = "Replace an existing bundle.")
+  private boolean force;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (List.of(file, product, version, until).contains("")) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "give a FILE with --product, --version and --until: see 'countersign release --help'");
+    }
+    if (recipient.filter(String::isEmpty).isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--to is empty: give a serial, or leave it out for all terminals");
+    }
+    Instant end = StatementJob.end(until);
+    DocumentSource source = new DocumentSource(file);
+    OutputFile target =
+        OutputFile.of(
+                output.isEmpty() ? source.defaultOutput(name -> name + ".bundle") : output,
+                OutputFile.Existing.forced(force),
+                CommandInputs.of(options, source.path()))
+            .apartFromJson(options.json());
+    if (!FrozenSigning.isPending(target)) {
+      target.requireReplaceable(content -> false);
+    }
+    try (Session session = Session.current(options.existing());
+        InputFile input = InputFile.of(source)) {
+      ExpiryNotice.print(session, options.existing());
+      Ring.KeySet signer = key.one(session);
+      Licence licence = licence(session.ring().name(), input.path(), end);
+      return new StatementJob(signer, licence, until, jws -> write(jws, input.path(), target))
+          .report(session, request, target, "bundle", options.json());
+    }
+  }
+
+  private Licence licence(String issuer, Path input, Instant end) throws IOException {
+    long size = Files.size(input);
+    Function<String, Licence> withHash =
+        sha256 ->
+            Licence.of(
+                issuer,
+                product,
+                new Version(version),
+                sha256,
+                size,
+                Instant.now(),
+                end,
+                recipient.orElse(""));
+    // A wrong option or size is reported before a large file is read.
+    Licence unused = StatementJob.fromOptions(() -> withHash.apply("0".repeat(64)));
+    return withHash.apply(DocumentDigests.hash("SHA-256", input).hex());
+  }
+
+  private static void write(String jws, Path input, OutputFile target)
+      throws IOException, InterruptedException {
+    boolean writtenBefore =
+        !target.isForced()
+            && target
+                .content()
+                .filter(
+                    head ->
+                        new String(head.toByteArray(), StandardCharsets.ISO_8859_1).contains(jws))
+                .isPresent();
+    if (!writtenBefore) {
+      target.writeStaged(
+          staged -> {
+            try (InputStream in = Files.newInputStream(input);
+                OutputStream out = Files.newOutputStream(staged)) {
+              Bundle.write(jws, in, out);
+            }
+          });
+    }
+  }
+}
