@@ -84,6 +84,11 @@ public final class VersionedDirectory implements AutoCloseable {
     }
   }
 
+  /** Writes a package, and throws if it was not the expected one. */
+  interface CheckedSource {
+    void copyTo(OutputStream out) throws IOException;
+  }
+
   private final Path directory;
   private final Path home;
   private final ProcessLock lock;
@@ -169,20 +174,18 @@ public final class VersionedDirectory implements AutoCloseable {
   public Path stage(
       Version version, long size, InputStream content, String fileName, Unpacker.Limits limits)
       throws IOException {
+    return stage(version, out -> copy(content, size, version.sha256(), out), fileName, limits);
+  }
+
+  /** As the other {@code stage}, for a source that checks the package itself. */
+  Path stage(Version version, CheckedSource source, String fileName, Unpacker.Limits limits)
+      throws IOException {
     Path staging = PrivateFiles.temporary(home, "staging-");
     Path copy = staging.resolve("package");
-    MessageDigest digest = DigestUtils.getSha256Digest();
-    try (OutputStream out = new DigestOutputStream(Files.newOutputStream(copy), digest)) {
-      long copied = IOUtils.copyLarge(content, out, 0, size, new byte[64 * 1024]);
-      if (copied != size || content.read() >= 0) {
-        throw changed("is " + (copied < size ? "shorter" : "longer") + " than " + size + " bytes");
-      }
+    try (OutputStream out = Files.newOutputStream(copy)) {
+      source.copyTo(out);
     }
     steps.accept("copied");
-    String found = HexFormat.of().formatHex(digest.digest());
-    if (!found.equals(version.sha256())) {
-      throw changed("has the SHA-256 hash " + found + ", not " + version.sha256());
-    }
     Path path = path(version);
     if (!Files.exists(path)) {
       Path files = staging.resolve("files");
@@ -193,6 +196,20 @@ public final class VersionedDirectory implements AutoCloseable {
     }
     PrivateFiles.deleteTree(staging);
     return path;
+  }
+
+  private static void copy(InputStream content, long size, String sha256, OutputStream out)
+      throws IOException {
+    MessageDigest digest = DigestUtils.getSha256Digest();
+    long copied =
+        IOUtils.copyLarge(content, new DigestOutputStream(out, digest), 0, size, new byte[1 << 16]);
+    if (copied != size || content.read() >= 0) {
+      throw changed("is " + (copied < size ? "shorter" : "longer") + " than " + size + " bytes");
+    }
+    String found = HexFormat.of().formatHex(digest.digest());
+    if (!found.equals(sha256)) {
+      throw changed("has the SHA-256 hash " + found + ", not " + sha256);
+    }
   }
 
   private static CommandFailure changed(String how) {

@@ -1,0 +1,88 @@
+package io.countersign.deploy.cli.internal.install;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
+import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
+
+/** Builds good and bad archives in memory. */
+final class Archives {
+  /** The mode includes the file's type, as in stat(2). */
+  record Entry(String name, int mode, String content) {}
+
+  private Archives() {}
+
+  static Entry file(String name, String content) {
+    return new Entry(name, 0100644, content);
+  }
+
+  static byte[] tar(Entry... entries) throws IOException {
+    return tar(TarArchiveOutputStream.LONGFILE_POSIX, entries);
+  }
+
+  static byte[] tar(int longNames, Entry... entries) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (TarArchiveOutputStream out = new TarArchiveOutputStream(bytes, UTF_8.name())) {
+      out.setLongFileMode(longNames);
+      for (Entry entry : entries) {
+        byte type =
+            switch (entry.mode() >> 12) {
+              case 0 -> TarConstants.LF_LINK;
+              case 01 -> TarConstants.LF_FIFO;
+              case 02 -> TarConstants.LF_CHR;
+              case 04 -> TarConstants.LF_DIR;
+              case 012 -> TarConstants.LF_SYMLINK;
+              default -> TarConstants.LF_NORMAL;
+            };
+        TarArchiveEntry header = new TarArchiveEntry(entry.name(), type, true);
+        header.setMode(entry.mode());
+        header.setModTime(0);
+        header.setSize(entry.content().length());
+        out.putArchiveEntry(header);
+        out.write(entry.content().getBytes(UTF_8));
+        out.closeArchiveEntry();
+      }
+    }
+    return bytes.toByteArray();
+  }
+
+  static byte[] zip(Entry... entries) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ZipArchiveOutputStream out = new ZipArchiveOutputStream(bytes)) {
+      for (Entry entry : entries) {
+        ZipArchiveEntry header = new ZipArchiveEntry(entry.name());
+        header.setUnixMode(entry.mode());
+        out.putArchiveEntry(header);
+        out.write(entry.content().getBytes(UTF_8));
+        out.closeArchiveEntry();
+      }
+    }
+    return bytes.toByteArray();
+  }
+
+  static byte[] gzip(byte[] content) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(bytes)) {
+      out.write(content);
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Returns the relative names of all that is below a directory, without following links. */
+  static List<String> names(Path directory) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      return all.skip(1).map(path -> directory.relativize(path).toString()).sorted().toList();
+    }
+  }
+}
