@@ -289,6 +289,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             m -> m.notice() instanceof SecureChannel.Arrived,
             m -> onChannelNotice(m.notice()))
         .onMessage(CoordinatorCommand.GetFormatVersions.class, this::onGetFormatVersions)
+        .onMessage(CoordinatorCommand.GetBuilds.class, this::onGetBuilds)
         .onMessage(CoordinatorCommand.GetTally.class, this::onGetTally)
         .onMessage(CoordinatorCommand.GetLocks.class, this::onGetLocks)
         .onMessage(CoordinatorCommand.GetDelegations.class, this::onGetDelegations)
@@ -423,6 +424,11 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   private Behavior<Message> onGetFormatVersions(CoordinatorCommand.GetFormatVersions message) {
     channel.tell(new SecureChannel.ShowVersions(message.replyTo()));
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> onGetBuilds(CoordinatorCommand.GetBuilds message) {
+    channel.tell(new SecureChannel.ShowBuilds(message.replyTo()));
     return Behaviors.same();
   }
 

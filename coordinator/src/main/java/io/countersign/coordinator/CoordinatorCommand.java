@@ -163,6 +163,9 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
   /** Asks which configuration record format each node can read. Unknown nodes are omitted. */
   record GetFormatVersions(ActorRef<Map<String, Integer>> replyTo) implements CoordinatorCommand {}
 
+  /** Asks for the start of each node's software hash, as last reported; empty if unknown. */
+  record GetBuilds(ActorRef<Map<String, String>> replyTo) implements CoordinatorCommand {}
+
   /**
    * Asks for the state of the keys' shares and of pending resharings. The reply is {@link Shares}.
    */

@@ -28,6 +28,7 @@ class GuardianHandlersTest {
             Coordinator.Message.class,
             CoordinatorCommand.FromNetwork.class,
             CoordinatorCommand.GetFormatVersions.class,
+            CoordinatorCommand.GetBuilds.class,
             CoordinatorCommand.GetTally.class,
             CoordinatorCommand.GetLocks.class,
             CoordinatorCommand.GetDelegations.class,

@@ -145,8 +145,7 @@ final class DeviceGuard {
       } else {
         Beat beat = setup.opener().open(message.datagram().toByteArray());
         expected.select(beat);
-        carryOut(heartbeat.take(beat, now));
-        expected.agreed();
+        take(beat, now);
         setup.opener().accepted(heartbeat.counters());
       }
     } catch (BeatRefused e) {
@@ -156,6 +155,22 @@ final class DeviceGuard {
           .ifPresent(this::threatened);
     }
     return Behaviors.same();
+  }
+
+  private void take(Beat beat, Reading now) throws BeatRefused {
+    boolean byRecord =
+        beat.epoch() == Beat.BY_RECORD || !setup.ring().software().builds().isEmpty();
+    if (!byRecord || heartbeat.isForOwnBuild(beat)) {
+      carryOut(heartbeat.take(beat, now));
+      expected.agreed();
+      return;
+    }
+    carryOut(heartbeat.takeForOtherBuild(beat, now));
+    if (expected.countMismatch() && !heartbeat.isErased()) {
+      threats
+          .seen(ThreatEvent.WRONG_SOFTWARE, now.boot())
+          .forEach(rule -> respond(rule.withoutErasing(), now.boot()));
+    }
   }
 
   /**

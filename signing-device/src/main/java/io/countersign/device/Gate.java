@@ -40,6 +40,11 @@ public interface Gate {
     return false;
   }
 
+  /** Returns false if the ring's record names builds, but not the one that the device runs. */
+  default boolean allowsBuild() {
+    return true;
+  }
+
   /** Reports a possible threat to the device's guard, if it has one. */
   default void threatened(ThreatEvent event) {}
 

@@ -7,6 +7,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.device.internal.admission.AdmissionFilter;
 import io.countersign.device.internal.guard.AlarmBoard;
+import io.countersign.device.internal.guard.BuildGate;
 import io.countersign.device.internal.guard.GuardGate;
 import io.countersign.device.internal.guard.GuardMessage;
 import io.countersign.protocol.wire.SealedEnvelope;
@@ -30,7 +31,11 @@ public final class GuardedDevice {
   public static Behavior<SealedEnvelope> create(GuardSetup guard, DeviceSetup device) {
     return Behaviors.setup(
         context -> {
-          GuardGate gate = new GuardGate(guard.clock(), new AlarmBoard(guard.alarms()));
+          GuardGate gate =
+              new GuardGate(
+                  guard.clock(),
+                  new AlarmBoard(guard.alarms()),
+                  new BuildGate(guard.ring(), guard.heartbeat().software().hex()));
           ActorRef<GuardMessage> watcher =
               context.spawn(
                   DeviceGuard.create(guard, gate),

@@ -342,9 +342,18 @@ public final class SigningDevice {
     }
   }
 
-  /** Reloads the shares if the device's keys changed. On a guarded device the guard does this. */
+  /**
+   * Reloads the shares if the device's keys changed, or drops them if the record does not name its
+   * build. On a guarded device the guard does this.
+   */
   private void reloadShares() {
-    if (!setup.gate().isOfGuard() && !setup.vault().isOf(setup.ring(), setup.name())) {
+    if (setup.gate().isOfGuard()) {
+      return;
+    }
+    if (!setup.gate().allowsBuild()) {
+      setup.vault().disarm();
+      context.getLog().warn("{}", setup.gate().shut(setup.name()).detail());
+    } else if (!setup.vault().isOf(setup.ring(), setup.name())) {
       context.pipeToSelf(
           CompletableFuture.runAsync(() -> setup.vault().arm(setup.shares().open()), compute),
           (done, failure) -> new SharesReloaded(failure));

@@ -72,6 +72,11 @@ public record ThreatRule(
     }
   }
 
+  /** Returns this rule, with an alarm in place of erasing. */
+  ThreatRule withoutErasing() {
+    return action == Action.ERASE ? new ThreatRule(event, count, within, Action.ALARM, hold) : this;
+  }
+
   /** Returns the log entry to write when the rule fires. */
   LogEntry entry() {
     return LogEntry.of(

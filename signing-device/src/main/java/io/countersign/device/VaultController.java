@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.log.LogEntry;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +58,9 @@ final class VaultController {
   /** Boot-clock time until which a threat rule keeps the device disarmed. */
   private Duration heldUntil = Duration.ZERO;
 
+  /** The objection to the device's build that was logged last. */
+  private Optional<String> reported = Optional.empty();
+
   VaultController(
       ActorContext<GuardMessage> context,
       GuardSetup setup,
@@ -84,6 +88,13 @@ final class VaultController {
 
   /** Arms again if the vault lacks shares, and saves the mark if it is due. */
   void tick(Ring ring, Reading now) {
+    Optional<String> wrong = wrongBuild(now.boot());
+    if (wrong.isPresent() && open) {
+      disarm(wrong.get());
+    } else if (wrong.isPresent() && heartbeat.isArmed() && !wrong.equals(reported)) {
+      context.getLog().warn("{} stays disarmed: {}", setup.device(), wrong.get());
+    }
+    reported = heartbeat.isArmed() ? wrong : Optional.empty();
     boolean hasAll = setup.vault().isClosed() || (open && setup.vault().isOf(ring, setup.device()));
     if (heartbeat.isArmed() && !hasAll && now.boot().compareTo(nextTry) >= 0) {
       arm();
@@ -93,21 +104,37 @@ final class VaultController {
     }
   }
 
+  /** Returns why the device's build may not use the shares, if it may not. */
+  private Optional<String> wrongBuild(Duration now) {
+    if (!gate.allowsBuild()) {
+      return Optional.of("the ring's record does not name its build (guard:software)");
+    }
+    return heartbeat.isExpected(now)
+        ? Optional.empty()
+        : Optional.of("too few heartbeat sources expect its build; they or it may lack a record");
+  }
+
+  private boolean mayArm(Duration now) {
+    return satellites.allow(now) && wrongBuild(now).isEmpty();
+  }
+
   /** Updates the gate from the heartbeat state, the vault and the mark. */
   void setGate() {
     heartbeat.heardAt().ifPresent(gate::heard);
     gate.marked(marks.isSaved());
-    gate.openUntil(open && marks.isSaved() ? heartbeat.armedUntil() : Optional.empty());
+    Optional<Duration> until =
+        heartbeat.armedUntil().map(end -> Collections.min(List.of(end, heartbeat.expectedUntil())));
+    gate.openUntil(open && marks.isSaved() ? until : Optional.empty());
   }
 
-  /** Starts arming, unless a threat rule or the satellites forbid it. */
+  /** Starts arming, unless a threat rule, the satellites or its build forbid it. */
   void arm() {
     Duration now = setup.clock().get().boot();
     if (now.compareTo(heldUntil) < 0) {
       nextTry = heldUntil;
       return;
     }
-    if (!satellites.allow(now)) {
+    if (!mayArm(now)) {
       nextTry = now;
       return;
     }
@@ -143,7 +170,7 @@ final class VaultController {
       }
       return;
     }
-    boolean allowed = satellites.allow(setup.clock().get().boot());
+    boolean allowed = mayArm(setup.clock().get().boot());
     if (message.arming() != arming || !heartbeat.isArmed() || !allowed) {
       nextTry = allowed ? nextTry : Duration.ZERO;
       opened.close();

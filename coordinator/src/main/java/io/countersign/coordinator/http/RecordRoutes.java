@@ -13,6 +13,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorCommand.RecordReply;
+import io.countersign.protocol.evidence.internal.RunningBuild;
 import io.countersign.protocol.evidence.internal.Versions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,8 +42,11 @@ final class RecordRoutes {
    *
    * @param coordinator the version of the answering coordinator
    * @param nodes the versions that other nodes have reported
+   * @param software the software hash of the answering coordinator; empty if unknown
+   * @param builds the first 8 digits of the software hash that other nodes have reported
    */
-  record FormatsView(int coordinator, Map<String, Integer> nodes) {}
+  record FormatsView(
+      int coordinator, Map<String, Integer> nodes, String software, Map<String, String> builds) {}
 
   /**
    * @param disk the executor for blocking reads
@@ -85,8 +89,8 @@ final class RecordRoutes {
   /**
    * @param nodes empty on a standby, which reports only its own version
    */
-  static HttpResponse formats(Map<String, Integer> nodes) {
-    return Routes.ok(new FormatsView(Versions.RECORDS, nodes));
+  static HttpResponse formats(Map<String, Integer> nodes, Map<String, String> builds) {
+    return Routes.ok(new FormatsView(Versions.RECORDS, nodes, RunningBuild.hash(), builds));
   }
 
   /** Returns a configuration record. Number 0 is not served: clients have it and pin its hash. */

@@ -391,7 +391,9 @@ final class Routes {
   }
 
   private CompletionStage<HttpResponse> formats() {
-    return asker.ask(CoordinatorCommand.GetFormatVersions::new).thenApply(RecordRoutes::formats);
+    return asker
+        .ask(CoordinatorCommand.GetFormatVersions::new)
+        .thenCombine(asker.ask(CoordinatorCommand.GetBuilds::new), RecordRoutes::formats);
   }
 
   private CompletionStage<HttpResponse> custody() {

@@ -12,17 +12,23 @@ import java.time.Instant;
  * @param kind the authentication method
  * @param life 16 bytes that identify one incarnation of the source
  * @param counter higher than in any earlier heartbeat from this source to this device
- * @param epoch always {@link #EPOCH}; only older devices read it
+ * @param epoch {@link #BY_RECORD} if the source's record names builds, else {@link #EPOCH}
  * @param issued epoch milliseconds by the source's clock
  * @param software SHA-256 of the software that the source expects the device to run
  */
 public record Beat(
     String source, Kind kind, Octets life, long counter, long epoch, long issued, Octets software) {
   /**
-   * The epoch of every heartbeat. Older devices compare it with the latest epoch of their keys,
-   * which is 0 in every ring that they can run in.
+   * The epoch of a heartbeat while the record names no build. Older devices compare it with the
+   * latest epoch of their keys, which is 0 in every ring that they can run in.
    */
   public static final long EPOCH = 0;
+
+  /**
+   * The epoch of a heartbeat whose software the source's record names. It tells a device with an
+   * older record that a mismatch is no reason to erase.
+   */
+  public static final long BY_RECORD = -1;
 
   /** Maximum difference between the wall clock and the first heartbeat of an incarnation. */
   private static final Duration FIRST = Duration.ofSeconds(60);

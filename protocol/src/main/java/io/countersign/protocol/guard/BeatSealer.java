@@ -141,9 +141,18 @@ public final class BeatSealer implements AutoCloseable {
    * @param runs SHA-256 of the software that the device may run
    */
   public byte[] beat(String device, Beat.Kind kind, long now, Octets runs) {
+    return beat(device, kind, now, runs, epoch);
+  }
+
+  /** Like {@link #beat(String, Beat.Kind, long, Octets)}, for a build that the record names. */
+  public byte[] beatByRecord(String device, Beat.Kind kind, long now, Octets build) {
+    return beat(device, kind, now, build, Beat.BY_RECORD);
+  }
+
+  private byte[] beat(String device, Beat.Kind kind, long now, Octets runs, long stated) {
     Target target = counted(device, now);
     byte[] header = HeartbeatFormat.header(kind.code(), serial, life, target.counter);
-    byte[] body = HeartbeatFormat.body(epoch, now, runs);
+    byte[] body = HeartbeatFormat.body(stated, now, runs);
     return kind == Beat.Kind.SIGNED
         ? signed(device, target, header, body)
         : sequence(target, header, body);

@@ -110,6 +110,11 @@ public final class Heartbeat {
     return policy;
   }
 
+  /** Returns the SHA-256 of the software that the device runs. */
+  public Octets software() {
+    return software;
+  }
+
   /** Returns a machine with another policy. Convert the state with {@link #handedOver} first. */
   public Heartbeat under(HeartbeatPolicy other) {
     return new Heartbeat(other, software);

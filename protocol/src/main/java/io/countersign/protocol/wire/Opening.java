@@ -12,8 +12,8 @@ import java.util.Objects;
  * @param from name of the sending party
  * @param to name of the receiving party
  * @param epoch sequence number of the sender's configuration record
- * @param channel identifies one incarnation of the sender and announces its {@link #formatVersion}:
- *     up to 15 digits, '-', 16 random hex digits
+ * @param channel identifies one incarnation of the sender and announces its {@link #formatVersion}
+ *     and {@link #build}: up to 15 digits, '-', 16 hex digits
  * @param key SubjectPublicKeyInfo of the sender's ephemeral P-256 key
  * @param issued epoch milliseconds; the session covers messages issued from then until {@link
  *     EnvelopeSealer#KEY_LIFE} later
@@ -38,6 +38,11 @@ public record Opening(
   /** Returns the latest configuration format version that the sender claims to read. */
   public int formatVersion() {
     return ChannelName.formatVersion(channel);
+  }
+
+  /** Returns the first 8 hex digits of the software hash that the sender claims, or nothing. */
+  public String build() {
+    return ChannelName.build(channel);
   }
 
   /**

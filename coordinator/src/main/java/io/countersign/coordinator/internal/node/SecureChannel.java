@@ -28,6 +28,7 @@ import io.countersign.protocol.wire.WireException;
 import io.countersign.protocol.wire.WireMessage;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +57,9 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   /** Asks for the format versions that nodes have announced. */
   public record ShowVersions(ActorRef<Map<String, Integer>> replyTo) implements Message {}
 
+  /** Asks for the builds that nodes have announced, as in {@link Opening#build}. */
+  public record ShowBuilds(ActorRef<Map<String, String>> replyTo) implements Message {}
+
   /** Result of opening an envelope, sent to the parent. */
   public sealed interface Notice {}
 
@@ -66,6 +70,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   public record Unreadable(String check, String detail) implements Notice {}
 
   private final NodeVersions versions = new NodeVersions();
+  private final Map<String, String> builds = new HashMap<>();
   private final Clock clock;
   private final Ring ring;
   private final NodeEndpoint endpoint;
@@ -107,6 +112,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
         .onMessage(Send.class, this::onSend)
         .onMessage(SendRecord.class, this::onSendRecord)
         .onMessage(ShowVersions.class, this::onShowVersions)
+        .onMessage(ShowBuilds.class, this::onShowBuilds)
         .onSignal(PostStop.class, signal -> onStop())
         .build();
   }
@@ -116,8 +122,9 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
     try {
       EnvelopeOpener.Opened opened = endpoint.open(message.envelope());
       if (isStatusReport(opened.message())) {
-        int version = Opening.claimedIn(message.envelope()).formatVersion();
-        versions.announced(opened.from(), version, NodeClock.monotonic(clock));
+        Opening opening = Opening.claimedIn(message.envelope());
+        versions.announced(opened.from(), opening.formatVersion(), NodeClock.monotonic(clock));
+        builds.put(opened.from(), opening.build());
       }
       if (opened.message() instanceof TransferProtocol.ContentReceived reply) {
         largeContent.received(opened.from(), reply, NodeClock.monotonic(clock));
@@ -141,6 +148,11 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   private Behavior<Message> onSendRecord(SendRecord message) {
     Send send = message.send();
     return versions.reads(send.to(), message.formatVersion()) ? onSend(send) : this;
+  }
+
+  private Behavior<Message> onShowBuilds(ShowBuilds message) {
+    message.replyTo().tell(Map.copyOf(builds));
+    return this;
   }
 
   private Behavior<Message> onShowVersions(ShowVersions message) {

@@ -23,6 +23,7 @@ import java.util.OptionalInt;
  */
 public final class RecordFolder implements RecordTaker.Keeper {
   private static final String READER = "reader-version";
+  private static final String BUILD = "reader-software";
 
   private final RecordFiles files;
 
@@ -56,13 +57,29 @@ public final class RecordFolder implements RecordTaker.Keeper {
 
   /** Returns the version that this directory's node has announced, if any. */
   public OptionalInt readerVersion() throws IOException {
-    try (InputStream in = Files.newInputStream(path().resolve(READER))) {
-      String text = new String(in.readNBytes(16), StandardCharsets.US_ASCII).strip();
-      return text.matches("[1-9][0-9]?")
-          ? OptionalInt.of(Integer.parseInt(text))
-          : OptionalInt.empty();
+    String text = note(READER);
+    return text.matches("[1-9][0-9]?")
+        ? OptionalInt.of(Integer.parseInt(text))
+        : OptionalInt.empty();
+  }
+
+  /** Notes the software hash of this directory's node, like {@link #announceReaderVersion}. */
+  public void announceBuild(String hash) throws IOException {
+    if (!build().equals(Optional.of(hash))) {
+      files.write(path().resolve(BUILD), hash);
+    }
+  }
+
+  /** Returns the software hash with which this directory's node last started, if it noted one. */
+  public Optional<String> build() throws IOException {
+    return Optional.of(note(BUILD)).filter(text -> text.matches("[0-9a-f]{64}"));
+  }
+
+  private String note(String name) throws IOException {
+    try (InputStream in = Files.newInputStream(path().resolve(name))) {
+      return new String(in.readNBytes(80), StandardCharsets.US_ASCII).strip();
     } catch (NoSuchFileException none) {
-      return OptionalInt.empty();
+      return "";
     }
   }
 

@@ -8,6 +8,7 @@ import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.guard.BeatSealer;
 import io.countersign.protocol.guard.PairSecret;
@@ -265,9 +266,23 @@ public final class HeartbeatSource implements AutoCloseable {
       all.add(sealer.head(target.device(), speaker.state(log.head(), now), clock.millis()));
     }
     for (Beat.Kind kind : part.kinds()) {
-      all.add(sealer.beat(target.device(), kind, clock.millis()));
+      all.addAll(beats(target.device(), kind));
+    }
+    return all;
+  }
+
+  /**
+   * Returns one heartbeat for each build that the record names, or else that this source allows.
+   */
+  private List<byte[]> beats(String device, Beat.Kind kind) {
+    List<byte[]> all = new ArrayList<>();
+    for (Software.Build build : ring.software().builds()) {
+      all.add(sealer.beatByRecord(device, kind, clock.millis(), Octets.ofHex(build.hash())));
+    }
+    if (all.isEmpty()) {
+      all.add(sealer.beat(device, kind, clock.millis()));
       for (Octets other : part.software()) {
-        all.add(sealer.beat(target.device(), kind, clock.millis(), other));
+        all.add(sealer.beat(device, kind, clock.millis(), other));
       }
     }
     return all;

@@ -4,6 +4,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,26 +83,33 @@ public final class SoftwareHash {
         Comparator.comparing((Path file) -> String.valueOf(file.getFileName()))
             .thenComparing(Path::toString));
     for (Path file : sorted) {
-      whole.update(
-          Octets.of(
-                  String.valueOf(file.getFileName())
-                      .getBytes(java.nio.charset.StandardCharsets.UTF_8))
-              .sha256()
-              .toByteArray());
-      whole.update(hash(file));
+      try (InputStream in = Files.newInputStream(file)) {
+        add(whole, String.valueOf(file.getFileName()), hash(in));
+      }
     }
     return Octets.of(whole.digest());
   }
 
-  private static byte[] hash(Path file) throws IOException {
+  /** Returns the software hash of a class path, given the {@link #hash} of each file by name. */
+  public static Octets of(Map<String, Octets> files) {
+    MessageDigest whole = sha256();
+    new TreeMap<>(files).forEach((name, content) -> add(whole, name, content));
+    return Octets.of(whole.digest());
+  }
+
+  private static void add(MessageDigest whole, String name, Octets content) {
+    whole.update(Octets.of(name.getBytes(StandardCharsets.UTF_8)).sha256().toByteArray());
+    whole.update(content.toByteArray());
+  }
+
+  /** Returns the SHA-256 of the rest of a stream, and leaves the stream open. */
+  public static Octets hash(InputStream in) throws IOException {
     MessageDigest digest = sha256();
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] chunk = new byte[CHUNK];
-      for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-        digest.update(chunk, 0, read);
-      }
+    byte[] chunk = new byte[CHUNK];
+    for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
+      digest.update(chunk, 0, read);
     }
-    return digest.digest();
+    return Octets.of(digest.digest());
   }
 
   private static MessageDigest sha256() {

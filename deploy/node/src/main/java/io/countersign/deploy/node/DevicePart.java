@@ -16,8 +16,10 @@ import io.countersign.device.LockOutPolicy;
 import io.countersign.device.ShareSource;
 import io.countersign.device.ShareVault;
 import io.countersign.device.SigningDevice;
+import io.countersign.device.internal.guard.BuildGate;
 import io.countersign.protocol.engine.EngineReport;
 import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.evidence.internal.RunningBuild;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogStore;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
@@ -90,11 +92,16 @@ final class DevicePart implements NodePart {
       LOG.warn("engine {} leaves copies of shares in memory: no erase guarantee", engine.name());
     }
     ShareSource shares = new DeviceShares(device, keys.ring(), config.node(), engine);
-    ShareVault vault = device.guard().isEmpty() ? shares.open() : ShareVault.closed(engine);
+    Gate build = new BuildGate(keys.ring(), RunningBuild.hash());
+    if (!build.isOpen()) {
+      LOG.warn("{}", build.shut(config.node()).detail());
+    }
+    boolean armed = device.guard().isEmpty() && build.isOpen();
+    ShareVault vault = armed ? shares.open() : ShareVault.closed(engine);
     vault.problems().forEach(problem -> LOG.error("{}", problem));
-    if (device.guard().isEmpty()) {
+    if (armed) {
       LOG.warn(
-          "shares {} held by engine {}{}; this device has no guard, so it never disarms",
+          "shares {} held by engine {}{}; this device has no guard, so silence never disarms it",
           vault.ready(),
           engine.name(),
           engine.eraseGuarantee() ? "" : " (no erase guarantee)");
@@ -163,7 +170,7 @@ final class DevicePart implements NodePart {
             clock,
             new SecureRandom(),
             DeviceLimits.DEFAULT.with(lockOut),
-            Gate.ALWAYS,
+            new BuildGate(keys.ring(), RunningBuild.hash()),
             keys.records());
     return guard
         .map(setup -> GuardedDevice.create(setup, device))

@@ -30,6 +30,7 @@ import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.engine.FastPrimitives;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.RunningBuild;
 import io.countersign.protocol.log.LogException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ public final class NodeMain {
     try {
       NodeConfig config = NodeConfigReader.read(conf);
       if (hasActors(config)) {
-        readAhead(config);
+        readAhead();
       }
       try (NodeKeys keys = NodeKeys.open(config, clock)) {
         return new NodeMain(conf, Moves.applied(config, keys.ring()), keys, clock, parts)
@@ -116,11 +117,21 @@ public final class NodeMain {
    * Preloads Akka's defaults and the software hash in the background, to start faster. Errors
    * surface later, where the value is used.
    */
-  private static void readAhead(NodeConfig config) {
-    boolean guarded =
-        config.part() instanceof NodeConfig.DevicePart device && device.guard().isPresent();
-    CompletableFuture<Void> settings = CompletableFuture.runAsync(ClusterSettings::readDefaults);
-    CompletableFuture<Void> unused = guarded ? settings.thenRun(SoftwareHash::readAhead) : settings;
+  private static void readAhead() {
+    CompletableFuture<Void> unused =
+        CompletableFuture.runAsync(ClusterSettings::readDefaults).thenRun(SoftwareHash::readAhead);
+  }
+
+  /** Makes this node's build known. A node outside the cluster notes it in its folder. */
+  private void announceBuild(NodeKeys keys) {
+    try {
+      RunningBuild.set(SoftwareHash.ofThisProcess());
+      if (!hasActors(config)) {
+        keys.records().announceBuild(RunningBuild.hash());
+      }
+    } catch (IOException e) {
+      LOG.warn("this node cannot report its build: {}", e.toString());
+    }
   }
 
   private static boolean hasActors(NodeConfig config) {
@@ -133,6 +144,7 @@ public final class NodeMain {
     if (isRevoked(keys)) {
       return ended(keys);
     }
+    announceBuild(keys);
     if (config.part() instanceof NodeConfig.HeartbeatPart part) {
       return runHeartbeatSource(part, keys);
     }

@@ -34,12 +34,21 @@ public final class GuardGate implements Gate {
   private volatile Consumer<ThreatEvent> guard = event -> {};
 
   private final AlarmBoard alarms;
+  private final Gate build;
 
   public GuardGate(Supplier<Reading> clock) {
     this(clock, new AlarmBoard(AlarmSink.NONE));
   }
 
   public GuardGate(Supplier<Reading> clock, AlarmBoard alarms) {
+    this(clock, alarms, Gate.ALWAYS);
+  }
+
+  /**
+   * @param build closed while the record does not name the device's build
+   */
+  public GuardGate(Supplier<Reading> clock, AlarmBoard alarms, Gate build) {
+    this.build = build;
     this.clock = clock;
     this.alarms = alarms;
     this.heard = clock.get().boot();
@@ -48,7 +57,12 @@ public final class GuardGate implements Gate {
   @Override
   public boolean isOpen() {
     Duration now = clock.get().boot();
-    return now.compareTo(until) < 0 && now.compareTo(satellites) < 0;
+    return now.compareTo(until) < 0 && now.compareTo(satellites) < 0 && allowsBuild();
+  }
+
+  @Override
+  public boolean allowsBuild() {
+    return build.isOpen();
   }
 
   @Override
@@ -58,6 +72,9 @@ public final class GuardGate implements Gate {
 
   @Override
   public Refusal shut(String device) {
+    if (!allowsBuild()) {
+      return build.shut(device);
+    }
     return clock.get().boot().compareTo(satellites) < 0
         ? Gate.super.shut(device)
         : Refusal.of(

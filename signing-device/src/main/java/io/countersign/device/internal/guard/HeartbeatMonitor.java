@@ -11,6 +11,8 @@ import io.countersign.protocol.guard.Mark;
 import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.log.LogEntry;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -32,6 +34,12 @@ public final class HeartbeatMonitor {
    * one.
    */
   private Duration absence = Duration.ZERO;
+
+  /** The boot-clock time of each source's last heartbeat for the software that the device runs. */
+  private final Map<String, Duration> expected = new HashMap<>();
+
+  /** True once a heartbeat for other software has counted as a sign of life. */
+  private boolean heardOthers;
 
   /**
    * @param mark the state saved by the previous incarnation
@@ -68,13 +76,63 @@ public final class HeartbeatMonitor {
   public Optional<Change> take(Beat beat, Reading now) throws BeatRefused {
     noteAbsence(now);
     try {
-      return after(heartbeat.beat(state, beat, now));
+      Optional<Change> change = after(heartbeat.beat(state, beat, now));
+      expected.put(beat.source(), now.boot());
+      return change;
     } catch (BeatRefused e) {
       if (e.check().equals("beat:software")) {
         state = heartbeat.heardForOtherSoftware(state, beat, now);
       }
       throw e;
     }
+  }
+
+  /** Returns true if a heartbeat expects the software that the device runs. */
+  public boolean isForOwnBuild(Beat beat) {
+    return beat.software().equals(heartbeat.software());
+  }
+
+  /**
+   * Processes a heartbeat for another build, in a ring whose record names builds. It ends the
+   * silence like any other, so that a build never causes erasing, but does not count for {@link
+   * #isExpected}.
+   *
+   * @throws BeatRefused if the heartbeat is rejected for another reason
+   */
+  public Optional<Change> takeForOtherBuild(Beat beat, Reading now) throws BeatRefused {
+    noteAbsence(now);
+    Beat alive =
+        new Beat(
+            beat.source(),
+            beat.kind(),
+            beat.life(),
+            beat.counter(),
+            beat.epoch(),
+            beat.issued(),
+            heartbeat.software());
+    Optional<Change> change = after(heartbeat.beat(state, alive, now));
+    heardOthers = true;
+    return change;
+  }
+
+  /** Returns false if the sources that keep the device armed are too few to expect its build. */
+  public boolean isExpected(Duration now) {
+    return now.compareTo(expectedUntil()) < 0;
+  }
+
+  /** Returns the boot-clock time until which enough sources expect the device's build. */
+  public Duration expectedUntil() {
+    if (!heardOthers) {
+      return GuardGate.FOR_EVER;
+    }
+    HeartbeatPolicy policy = heartbeat.policy();
+    return policy.sources().stream()
+        .flatMap(source -> Optional.ofNullable(expected.get(source)).stream())
+        .sorted(Comparator.reverseOrder())
+        .skip(policy.need() - 1)
+        .findFirst()
+        .map(at -> at.plus(policy.disarmAfter()))
+        .orElse(Duration.ZERO);
   }
 
   private void noteAbsence(Reading now) {

@@ -16,6 +16,7 @@ import io.countersign.deploy.tls.Secrets;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
+import io.countersign.protocol.evidence.internal.RunningBuild;
 import io.countersign.protocol.guard.BeatOpener;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.service.internal.audit.Audit;
@@ -107,7 +108,8 @@ public final class ServiceNode implements AutoCloseable {
     Audit audit = own(Audit.start(log, config.log(), part.folder(), node, auditSettings, clock));
     Storage storage = own(storage());
     RingAccess access = access();
-    Supplier<Optional<String>> silence = guard();
+    Supplier<Optional<String>> heartbeats = guard();
+    Supplier<Optional<String>> silence = () -> wrongBuild().or(heartbeats);
 
     PolicyInForce policy = new PolicyInForce(this::domain, part.folder(), audit::write);
     RootKeys roots =
@@ -203,6 +205,13 @@ public final class ServiceNode implements AutoCloseable {
         .forEach(
             one -> addresses.put(one.name(), Moves.port(ring, one.name(), one.api()).toString()));
     return addresses;
+  }
+
+  private Optional<String> wrongBuild() {
+    return ring.software().excludes(RunningBuild.hash())
+        ? Optional.of(
+            "the ring's record does not name its build: run 'countersign node update' on its machine")
+        : Optional.empty();
   }
 
   /** Returns the source of the reason why the service must be sealed. */
