@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,6 +222,16 @@ public final class ApiClient {
   /** The latest version of the ring's records that each node reads; unknown nodes are left out. */
   public Map<String, Integer> formatVersions() throws InterruptedException {
     return translating(() -> AnnouncedVersions.of(coordinators.connections()));
+  }
+
+  /**
+   * Returns each node's software hash or its first 8 digits; unknown nodes are left out.
+   *
+   * @param ask selects, by name, the coordinators to ask
+   */
+  public Map<String, String> builds(Predicate<String> ask) throws InterruptedException {
+    return AnnouncedVersions.builds(
+        coordinators.connections().stream().filter(line -> ask.test(line.coordinator())).toList());
   }
 
   private record Tokens(List<TokenView> tokens) {}

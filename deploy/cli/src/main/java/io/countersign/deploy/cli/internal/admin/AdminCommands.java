@@ -37,6 +37,7 @@ import io.countersign.deploy.cli.internal.policy.RightsCommand;
 import io.countersign.deploy.cli.internal.policy.RulesCommand;
 import io.countersign.deploy.cli.internal.servicepolicy.AdminPolicyCommand;
 import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.software.SoftwareCommand;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.Jws;
@@ -104,6 +105,7 @@ import picocli.CommandLine.Parameters;
       AddKeyCommand.class,
       RenewCommand.class,
       PurposesCommand.class,
+      SoftwareCommand.class,
       FormatsCommand.class
     })
 public final class AdminCommands {

@@ -15,6 +15,7 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.DelegationText;
 import io.countersign.deploy.cli.internal.session.RecordSync;
 import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.software.RunningBuilds;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.unlock.LockText;
 import io.countersign.deploy.client.ApiException;
@@ -23,6 +24,7 @@ import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Software;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -59,8 +61,16 @@ public final class StatusCommand implements Callable<Integer> {
           PolicyDetails.exist(session.ring()) && status.halted().isEmpty()
               ? session.api().delegations()
               : List.of();
+      Software software = session.ring().software();
+      // A standby that hangs would delay the status, so only a ring that names builds asks them.
+      RunningBuilds running =
+          RunningBuilds.survey(
+              session,
+              folder,
+              name -> name.equals(status.coordinator()) || !software.builds().isEmpty());
       if (options.json()) {
-        ObjectNode tree = json(status, session.ring(), orders);
+        ObjectNode tree =
+            json(status, session.ring(), orders).putPOJO("software", running.json(software));
         Console.json(
             PolicyDetails.exist(session.ring())
                 ? tree.putPOJO("locks", locks.shares())
@@ -68,7 +78,13 @@ public final class StatusCommand implements Callable<Integer> {
                     .putPOJO("copies", Copies.views(session.ring()))
                 : tree);
       } else {
-        StatusText.lines(status, session.ring(), orders).forEach(Console::print);
+        StatusText.lines(
+                status, session.ring(), orders, device -> running.isExcluded(device, software))
+            .forEach(Console::print);
+        if (!software.builds().isEmpty()) {
+          Console.print("software");
+          running.lines(software).forEach(line -> Console.print("  " + line));
+        }
         if (!locks.shares().isEmpty()) {
           Console.print("locks");
           LockText.lines(locks, session.ring()).forEach(line -> Console.print("  " + line));

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Formats a ring's status as text. */
@@ -21,7 +22,11 @@ final class StatusText {
 
   private StatusText() {}
 
-  static List<String> lines(StatusView status, Ring ring, List<CustodyView.Order> orders) {
+  /**
+   * @param excluded true for a device whose build the record does not name
+   */
+  static List<String> lines(
+      StatusView status, Ring ring, List<CustodyView.Order> orders, Predicate<String> excluded) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "ring %s, record %d, coordinator %s%s"
@@ -31,7 +36,9 @@ final class StatusText {
                 status.coordinator(),
                 status.halted().isEmpty() ? "" : " halted: " + status.halted()));
     lines.add("devices");
-    status.devices().forEach(device -> lines.add("  " + device(device)));
+    status
+        .devices()
+        .forEach(device -> lines.add("  " + device(device, excluded.test(device.name()))));
     lines.add("agents");
     boolean detailed = PolicyDetails.exist(ring);
     if (detailed) {
@@ -90,10 +97,13 @@ final class StatusText {
             why);
   }
 
-  private static String device(StatusView.DeviceView device) {
+  private static String device(StatusView.DeviceView device, boolean excluded) {
     if (device.state().equals("no-shares")) {
-      return "%-10s no-shares (disarmed by its guard, or damaged: see its run/node.log)%s"
-          .formatted(device.name(), alarms(device));
+      String why =
+          excluded
+              ? "the record does not name its build: run 'countersign node update' on its machine"
+              : "disarmed by its guard, or damaged: see its run/node.log";
+      return "%-10s no-shares (%s)%s".formatted(device.name(), why, alarms(device));
     }
     if (!device.state().equals("up")) {
       return "%-10s %s%s".formatted(device.name(), device.state(), because(device.reason()));

@@ -1,0 +1,87 @@
+package io.countersign.deploy.cli.internal.software;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.protocol.evidence.Software;
+import io.countersign.protocol.internal.licence.Version;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Works out the builds of the next record, so that it disarms no node unasked. Pure. */
+final class SoftwareChange {
+  private SoftwareChange() {}
+
+  /**
+   * Returns the builds of an update. A ring's first build keeps whatever nodes run. Later ones keep
+   * only builds that the record names, so a node cannot get its own build allowed by reporting it.
+   *
+   * @param keep further software hashes to allow
+   */
+  static Software begin(
+      Software now, Software.Build next, RunningBuilds running, List<String> keep) {
+    Stream<String> inUse;
+    if (now.builds().isEmpty()) {
+      List<String> unknown = running.where(hash -> !hash.isEmpty() && !RunningBuilds.isWhole(hash));
+      if (!unknown.isEmpty()) {
+        throw refused(
+            "only the start of the software hash of %s is known: run 'countersign node software' there, and add --keep HASH"
+                .formatted(String.join(", ", unknown)));
+      }
+      inUse = running.nodes().values().stream().filter(RunningBuilds::isWhole);
+    } else {
+      boolean keepAll =
+          now.current().orElseThrow().hash().equals(next.hash())
+              || running.nodes().containsValue("");
+      inUse =
+          now.builds().stream()
+              .filter(
+                  build ->
+                      keepAll
+                          || !now.former().contains(build)
+                          || running.nodes().containsValue(build.hash()))
+              .map(Software.Build::hash);
+    }
+    List<Software.Build> former =
+        Stream.concat(inUse, keep.stream())
+            .distinct()
+            .filter(hash -> !hash.equals(next.hash()))
+            .map(hash -> now.build(hash).orElse(Software.Build.running(hash)))
+            .toList();
+    return Software.of(next, former);
+  }
+
+  /** Refuses a build that is older than the current one. */
+  static void requireNotOlder(Software.Build next, String current) {
+    if (new Version(next.version()).isOlderThan(new Version(current))) {
+      throw refused(
+          "version %s is older than the ring's %s: add --allow-older to go back to it"
+              .formatted(next.version(), current));
+    }
+  }
+
+  /**
+   * Returns only the current build.
+   *
+   * @param force true to drop a build that nodes still run
+   */
+  static Software finish(Software now, RunningBuilds running, boolean force) {
+    Software.Build current =
+        now.current()
+            .orElseThrow(
+                () ->
+                    refused(
+                        "the record names no build: run 'countersign admin software TARBALL' first"));
+    List<String> behind =
+        running.where(hash -> now.former().stream().anyMatch(build -> build.hash().equals(hash)));
+    if (!behind.isEmpty() && !force) {
+      throw refused(
+          "these nodes still run a former build: %s. Run 'countersign node update' on their machines, or add --force to leave them behind"
+              .formatted(String.join(", ", behind)));
+    }
+    return Software.of(current, List.of());
+  }
+
+  private static CommandFailure refused(String why) {
+    return new CommandFailure(ExitCode.REFUSED, "nothing was changed: " + why);
+  }
+}

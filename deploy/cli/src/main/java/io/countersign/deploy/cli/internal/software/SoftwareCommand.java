@@ -1,0 +1,178 @@
+package io.countersign.deploy.cli.internal.software;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.guard.SoftwareHash;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Software;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign admin software}: the builds that the record allows. */
+@Command(
+    name = "software",
+    description = {
+      "Approve a build of Countersign for the ring.",
+      "Once the record names builds, a device or service that runs another does not arm. The builds"
+          + " in use stay allowed until --finish. 'node update' installs the new one.",
+      "Example: countersign admin software countersign-0.2.0.tar.gz",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+public final class SoftwareCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "TARBALL",
+      description = "The release, a .tar.gz file. It is read, not run.")
+  private @Nullable Path tarball;
+
+  @Option(
+      names = "--show",
+      description =
+          "Change nothing. Show the ring's builds and who runs them, or the hashes of TARBALL, which needs no ring.")
+  private boolean show;
+
+  @Option(names = "--finish", description = "End the update: allow only the current build.")
+  private boolean finish;
+
+  @Option(
+      names = "--force",
+      description = "With --finish: go on although nodes still run a former build.")
+  private boolean force;
+
+  @Option(
+      names = "--allow-older",
+      description = "Accept a version older than the ring's current one.")
+  private boolean allowOlder;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "HASH",
+      description = "Also allow this software hash until --finish. Repeatable.")
+  private List<String> keep = new ArrayList<>();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    boolean proposes = tarball != null && !show;
+    require(
+        finish ? tarball == null && !show : tarball != null || show,
+        "name a TARBALL, or give either --finish or --show");
+    require(finish || !force, "--force needs --finish");
+    require(
+        proposes || (keep.isEmpty() && !allowOlder),
+        "--keep and --allow-older are for proposing a TARBALL");
+    require(
+        keep.stream().allMatch(RunningBuilds::isWhole),
+        "--keep needs the 64 hex digits that 'countersign node software' prints");
+    Software.Build build = tarball == null ? null : Tarball.read(tarball);
+    if (build != null && show) {
+      return print(build, describe(build));
+    }
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      Software now = updater.ring().software();
+      RunningBuilds running =
+          RunningBuilds.survey(updater.session(), updater.folder(), coordinator -> true);
+      if (build != null) {
+        return propose(updater, build, running);
+      }
+      if (finish) {
+        Software next = SoftwareChange.finish(now, running, force);
+        return apply(
+            updater,
+            next,
+            running,
+            "only version " + next.builds().get(0).version() + " is allowed");
+      }
+      List<String> lines =
+          new ArrayList<>(
+              now.current()
+                  .map(SoftwareCommand::describe)
+                  .orElse(List.of("the record names no build")));
+      lines.addAll(running.lines(now));
+      return print(running.json(now), lines);
+    }
+  }
+
+  private int propose(RingUpdater updater, Software.Build build, RunningBuilds reported)
+      throws IOException, InterruptedException {
+    Software now = updater.ring().software();
+    if (!allowOlder) {
+      now.current().ifPresent(current -> SoftwareChange.requireNotOlder(build, current.version()));
+    }
+    updater.requireVersion(AccessPolicy.RECORD_VERSION, "it names a build");
+    List<String> known = new ArrayList<>(keep);
+    known.add(build.hash());
+    known.add(SoftwareHash.ofThisProcess().hex());
+    RunningBuilds running = reported.completed(known);
+    return apply(
+        updater,
+        SoftwareChange.begin(now, build, running, keep),
+        running,
+        "version %s is approved; run 'countersign node update' on each machine, then 'countersign admin software --finish'"
+            .formatted(build.version()));
+  }
+
+  private static int apply(RingUpdater updater, Software next, RunningBuilds running, String done)
+      throws IOException, InterruptedException {
+    List<String> atRisk =
+        running.where(next::excludes).stream()
+            .filter(
+                node ->
+                    updater
+                        .ring()
+                        .party(node)
+                        .filter(
+                            party -> party.role() == Role.DEVICE || party.role() == Role.SERVICE)
+                        .isPresent())
+            .toList();
+    List<String> warnings =
+        atRisk.isEmpty()
+            ? List.of()
+            : List.of(
+                "WARNING: not known to run an allowed build, without which they do not arm: "
+                    + String.join(", ", atRisk));
+    updater.report("software", running.json(next));
+    return updater.apply(
+        ring -> RingChange.of(ring).policy(policy -> policy.with(next)), warnings, done);
+  }
+
+  private static List<String> describe(Software.Build build) {
+    return List.of(
+        "build " + build.hash(),
+        "    version: " + build.version(),
+        "    SHA-256 of the tarball: " + build.tarball(),
+        "    size of the tarball: " + build.size() + " bytes");
+  }
+
+  private int print(Object json, List<String> lines) {
+    if (options.json()) {
+      Console.json(json);
+    } else {
+      lines.forEach(Console::print);
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private static void require(boolean condition, String otherwise) {
+    if (!condition) {
+      throw new CommandFailure(ExitCode.LOCAL, otherwise);
+    }
+  }
+}
