@@ -1,5 +1,6 @@
 package io.countersign.deploy.local;
 
+import io.countersign.deploy.local.internal.BuildChoice;
 import io.countersign.deploy.local.internal.LabJar;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Role;
@@ -7,14 +8,16 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
  * Starts child processes of this program with the current Java runtime, class path and class data
- * sharing (CDS) archive.
+ * sharing (CDS) archive. A node gets those of its {@link BuildChoice}, if it has one.
  */
 public final class JavaCommand implements NodeCommand {
   /** In megabytes. A console relays documents and inboxes for many pages at once. */
@@ -72,7 +75,13 @@ public final class JavaCommand implements NodeCommand {
   public Process start(RingFolder.NodeFolder node) throws IOException {
     Role role = node.role().orElse(Role.DEVICE);
     int heap = node.servesConsole() ? CONSOLE_HEAP : heapMegabytes(role);
-    List<String> command = new ArrayList<>(java(heap));
+    Path out = node.run().resolve("node.out");
+    List<String> warnings = new ArrayList<>();
+    Optional<Path> build = new BuildChoice(node.config()).verified(warnings::add);
+    if (!warnings.isEmpty()) {
+      Files.write(out, warnings, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+    List<String> command = build.isPresent() ? java(heap, build.get()) : java(heap);
     command.addAll(1, compilers.options(role, inUse(node.engine())));
     command.addAll(collecting(heap));
     command.add("-Dcountersign.run=" + node.run());
@@ -81,12 +90,11 @@ public final class JavaCommand implements NodeCommand {
     if (endWithParent) {
       command.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
     }
-    File out = node.run().resolve("node.out").toFile();
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(out));
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(out.toFile()));
     // Each glibc malloc arena retains memory, and a node needs at most two. The trim threshold
     // returns memory freed by the JIT compilers to the system.
     builder.environment().put("MALLOC_ARENA_MAX", "2");
@@ -119,6 +127,20 @@ public final class JavaCommand implements NodeCommand {
    * @param heapMegabytes maximum heap size
    */
   public static List<String> java(int heapMegabytes) {
+    return java(heapMegabytes, System.getProperty(ARCHIVE_PROPERTY, ""), classPath());
+  }
+
+  /** As {@link #java(int)}, for a build that {@code node update} unpacked. */
+  private static List<String> java(int heapMegabytes, Path build) throws IOException {
+    return java(
+        heapMegabytes,
+        build.resolve("countersign.jsa").toString(),
+        BuildChoice.classPath(build).stream()
+            .map(Path::toString)
+            .collect(Collectors.joining(File.pathSeparator)));
+  }
+
+  private static List<String> java(int heapMegabytes, String archive, String classPath) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Xms16m");
@@ -134,7 +156,6 @@ public final class JavaCommand implements NodeCommand {
     // Java 24 and later warn when JNA loads a library and when Akka uses Unsafe.
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-Dsun.misc.unsafe.memory.access=allow");
-    String archive = System.getProperty(ARCHIVE_PROPERTY, "");
     if (!archive.isEmpty() && Files.isReadable(Path.of(archive))) {
       command.add("-XX:SharedArchiveFile=" + archive);
       // Map the archive at its original address so that processes share its pages; otherwise each
@@ -148,7 +169,7 @@ public final class JavaCommand implements NodeCommand {
       command.add("-D" + ARCHIVE_PROPERTY + "=" + archive);
     }
     command.add("-cp");
-    command.add(classPath());
+    command.add(classPath);
     return command;
   }
 

@@ -11,6 +11,7 @@ import io.countersign.deploy.cli.internal.notify.NotifyCommand;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.update.UpdateCommand;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Parameters;
       ConfigureCommand.class,
       InviteCommand.class,
       MovePassphraseCommand.class,
+      UpdateCommand.class,
       AcceptRollbackCommand.class,
       NotifyCommand.class
     },

@@ -1,10 +1,13 @@
 package io.countersign.deploy.cli.internal.node;
 
+import io.countersign.deploy.local.internal.BuildChoice;
+import io.countersign.deploy.node.NodeExit;
 import io.countersign.deploy.node.NodeMain;
 import io.countersign.protocol.engine.internal.NativeFolder;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Runs one node in this process. It does not load picocli. */
 public final class NodeRunner {
@@ -26,6 +29,11 @@ public final class NodeRunner {
               .thenRun(() -> Runtime.getRuntime().halt(PARENT_GONE));
     }
     NativeFolder.choose(conf.toAbsolutePath().resolveSibling(""));
-    return NodeMain.run(conf, Clock.systemUTC());
+    int exit = NodeMain.run(conf, Clock.systemUTC());
+    // A systemd unit that has given up could not start the former build.
+    boolean mayBeTheBuild =
+        Stream.of(NodeExit.CONFIG, NodeExit.INTEGRITY, NodeExit.PERMISSIONS)
+            .anyMatch(one -> one.code() == exit);
+    return mayBeTheBuild && new BuildChoice(conf).isOnTrial() ? NodeExit.FAULT.code() : exit;
   }
 }

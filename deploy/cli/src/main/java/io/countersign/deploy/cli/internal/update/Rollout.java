@@ -1,0 +1,200 @@
+package io.countersign.deploy.cli.internal.update;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.session.RecordSync;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.time.internal.Durations;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Restarts a node on a new build once the ring can spare it, and undoes that if it fails. */
+final class Rollout {
+  private static final Duration POLL = Duration.ofMillis(400);
+
+  /** A new process must live this long. By then the status no longer reflects its predecessor. */
+  private static final Duration STEADY = Duration.ofSeconds(4);
+
+  /** A healthy node may end once or twice while it rejoins the cluster. */
+  private static final int MOST_STARTS = 3;
+
+  /**
+   * @param spare the longest wait until the ring can spare a node
+   * @param start the longest wait until a restarted node is back
+   * @param force true to restart a node that the ring cannot spare
+   */
+  record Limits(Duration spare, Duration start, boolean force) {}
+
+  private final Session session;
+  private final Turns turns;
+  private final Limits limits;
+  private final String hash;
+  private final Path build;
+
+  Rollout(Session session, Turns turns, Limits limits, String hash, Path build) {
+    this.session = session;
+    this.turns = turns;
+    this.limits = limits;
+    this.hash = hash;
+    this.build = build;
+  }
+
+  /**
+   * Moves a node to the build, or continues an interrupted move.
+   *
+   * @throws CommandFailure if the ring cannot spare the node, or the node does not come up
+   */
+  void move(LocalNode node) throws IOException, InterruptedException {
+    boolean armed = true;
+    long logged = -1;
+    boolean begun = node.choice().isOnTrial() && node.choice().chosen().equals(hash);
+    if (!begun || (node.process().isPresent() && !node.runs(build))) {
+      armed = awaitTurn(node).map(view -> view.isArmed(node.party())).orElse(true);
+      Console.say(node.name() + ": restarting on the new build");
+      node.choice().begin(hash);
+      node.stop();
+      logged = node.logBytes();
+    }
+    Optional<String> failure = awaitBack(node, true, armed, logged);
+    if (failure.isEmpty()) {
+      node.choice().keep();
+      return;
+    }
+    Console.say("%s: %s; returning to the former build".formatted(node.name(), failure.get()));
+    node.choice().undo();
+    if (node.process().isEmpty() || node.runs(build)) {
+      node.stop();
+    }
+    String now =
+        awaitBack(node, false, armed, -1)
+            .map(why -> "It is NOT BACK on the former build either: " + why)
+            .orElse("It runs the former build again");
+    throw new CommandFailure(
+        ExitCode.REMOTE,
+        ("%s did not come up on the new build: %s. %s. No further node was restarted; see the logs"
+                + " in %s, or journalctl -u countersign@%s")
+            .formatted(node.name(), failure.get(), now, node.folder().run(), node.name()));
+  }
+
+  /** Waits until the node may be stopped, and returns the view that allowed it, if any. */
+  private Optional<RingView> awaitTurn(LocalNode node) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    String said = "";
+    while (true) {
+      long asked = System.nanoTime();
+      Optional<RingView> view = look(node);
+      // An answer that took long may be from a turn that has ended.
+      boolean fresh = !hasPassed(asked, Duration.ofSeconds(Turns.OPEN_SECONDS));
+      Optional<String> need =
+          view.isEmpty()
+              ? Optional.of("no coordinator serves")
+              : view.get().whyNeeded(node.party());
+      boolean mayStop = limits.force() || need.isEmpty();
+      if (mayStop && view.map(one -> fresh && turns.allow(one.status().time())).orElse(true)) {
+        return view;
+      }
+      String why = mayStop ? "it is not this machine's turn" : need.orElseThrow();
+      if (!mayStop && hasPassed(start, limits.spare())) {
+        throw new CommandFailure(
+            ExitCode.CANNOT_SUCCEED,
+            ("the ring cannot spare %s: %s. Bring the other nodes up and run this again, or"
+                    + " interrupt signing with --force")
+                .formatted(node.name(), why));
+      }
+      if (!why.equals(said)) {
+        Console.say(node.name() + ": waiting, because " + why);
+        said = why;
+      }
+      Thread.sleep(POLL.toMillis());
+    }
+  }
+
+  /**
+   * Waits for a restarted node, and returns why it is not back if it fails or the time is up.
+   *
+   * @param onNew true if it should run the new build
+   * @param logged the size that its audit log had after it stopped, or -1 if unknown
+   */
+  private Optional<String> awaitBack(LocalNode node, boolean onNew, boolean armed, long logged)
+      throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    long since = start;
+    Set<ProcessHandle> seen = new HashSet<>();
+    Optional<String> why = Optional.of("no supervisor or systemd unit has started it");
+    do {
+      Thread.sleep(POLL.toMillis());
+      Optional<ProcessHandle> process = node.process();
+      if (process.isEmpty()) {
+        why = seen.isEmpty() ? why : Optional.of("its process ended");
+        if (seen.size() >= MOST_STARTS) {
+          return Optional.of("its process ended " + seen.size() + " times");
+        }
+      } else if (seen.add(process.get())) {
+        since = System.nanoTime();
+      } else if (hasPassed(since, STEADY)) {
+        if (LocalNode.runs(process.get(), build) == onNew) {
+          why = whyNotBack(node, armed, logged);
+          if (why.isEmpty() && process.get().isAlive()) {
+            return why;
+          }
+        } else if (!onNew) {
+          node.stop(); // It was started just before the choice was undone.
+        } else if (process.get().isAlive()) {
+          return Optional.of("its supervisor or launcher started another build");
+        }
+      }
+    } while (!hasPassed(start, limits.start()));
+    return Optional.of(
+        why.orElse("its process ended") + " after " + Durations.text(limits.start()));
+  }
+
+  private Optional<String> whyNotBack(LocalNode node, boolean armed, long logged)
+      throws IOException, InterruptedException {
+    return switch (node.party().role()) {
+      // The status does not show these. A source and a service log their start.
+      case SATELLITE -> Optional.empty();
+      case HEARTBEAT, SERVICE ->
+          node.logBytes() > logged ? Optional.empty() : Optional.of("it has not logged its start");
+      default ->
+          look(node)
+              .map(view -> view.whyNotBack(node.party(), armed))
+              .orElse(Optional.of("no coordinator serves"));
+    };
+  }
+
+  /** Asks the ring. Returns empty if no coordinator serves. */
+  private Optional<RingView> look(LocalNode node) throws InterruptedException {
+    try {
+      Set<String> answering =
+          node.party().role() != Role.COORDINATOR
+              ? Set.of()
+              : session.api().coordinators().entrySet().stream()
+                  .filter(entry -> !entry.getValue().equals("does not answer"))
+                  .map(Map.Entry::getKey)
+                  .collect(Collectors.toSet());
+      RingView view = new RingView(session.ring(), session.api().status(), answering);
+      if (view.status().record() > session.ring().sequence()) {
+        RecordSync.refresh(session);
+      }
+      return Optional.of(view).filter(one -> one.status().halted().isEmpty());
+    } catch (ApiException e) {
+      if (!e.transientFailure()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static boolean hasPassed(long startNanos, Duration time) {
+    return System.nanoTime() - startNanos >= time.toNanos();
+  }
+}

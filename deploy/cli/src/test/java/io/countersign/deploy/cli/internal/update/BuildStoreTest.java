@@ -1,0 +1,85 @@
+package io.countersign.deploy.cli.internal.update;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.deploy.local.internal.BuildChoice;
+import io.countersign.protocol.evidence.Software;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BuildStoreTest {
+  @TempDir Path work;
+  private BuildStore store;
+  private byte[] tarball;
+  private Software.Build build;
+
+  @BeforeEach
+  void pack() throws Exception {
+    Path home = work.resolve("countersign-2");
+    Files.writeString(Files.createDirectories(home.resolve("lib")).resolve("deploy-2.jar"), "two");
+    Files.setPosixFilePermissions(
+        Files.createFile(Files.createDirectory(home.resolve("bin")).resolve("countersign")),
+        PosixFilePermissions.fromString("rwxr-xr-x"));
+    Process tar =
+        new ProcessBuilder("tar", "-C", work.toString(), "-czf", "-", "countersign-2").start();
+    tarball = tar.getInputStream().readAllBytes();
+    build =
+        new Software.Build(
+            BuildChoice.hash(home), "2", Octets.of(tarball).sha256().hex(), tarball.length);
+    store = new BuildStore(Files.createDirectory(work.resolve("software")));
+  }
+
+  private void add(Software.Build named, byte[] bytes) throws Exception {
+    store.add(named, unused -> new ByteArrayInputStream(bytes));
+  }
+
+  @Test
+  void aChangedBuildIsUnpackedAgainAndAnUnnamedOneIsDeleted() throws Exception {
+    add(build, tarball);
+    assertThat(store.has(build.hash())).isTrue();
+    Files.writeString(store.directory(build.hash()).resolve("lib/more.jar"), "more");
+    assertThat(store.has(build.hash())).isFalse();
+    add(build, tarball);
+    store.retain(Set.of(build.hash()));
+    assertThat(store.has(build.hash())).isTrue();
+    store.retain(Set.of());
+    assertThat(store.path()).isEmptyDirectory();
+  }
+
+  @Test
+  void anotherTarballLeavesNothing() {
+    byte[] changed = tarball.clone();
+    changed[4] ^= 1;
+    assertThatThrownBy(() -> add(build, changed)).hasMessageContaining("its SHA-256 is");
+    assertThatThrownBy(() -> add(build, Arrays.copyOf(tarball, tarball.length + 1)))
+        .hasMessageContaining("more than");
+    Software.Build other = new Software.Build("0".repeat(64), "2", build.tarball(), build.size());
+    assertThatThrownBy(() -> add(other, tarball)).hasMessageContaining("its software hash is");
+    assertThat(store.path()).isEmptyDirectory();
+  }
+
+  @Test
+  void anInterruptedTrialKeepsItsWayBack() throws IOException {
+    BuildChoice choice = new BuildChoice(work.resolve("node.conf"));
+    choice.begin("a");
+    choice.undo();
+    assertThat(choice.chosen()).isEqualTo(BuildChoice.INSTALLED);
+    choice.begin("a");
+    choice.keep();
+    choice.begin("b");
+    choice.begin("c");
+    choice.undo();
+    assertThat(choice.chosen()).isEqualTo("a");
+    assertThat(choice.isOnTrial()).isFalse();
+  }
+}
