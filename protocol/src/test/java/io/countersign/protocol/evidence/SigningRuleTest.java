@@ -161,7 +161,7 @@ class SigningRuleTest {
     return Optional.ofNullable(SAMPLES.get(name)).orElseThrow().octets().toByteArray();
   }
 
-  private static Ring.KeySet key(boolean digestOnly, String... names) {
+  static Ring.KeySet key(boolean digestOnly, String... names) {
     Ring.KeySet main = MADE.ring().key(TestRing.MAIN).orElseThrow();
     KeyRecord k = main.record();
     Purposes purposes = Purposes.of(List.of(names));
