@@ -2,6 +2,7 @@ package io.countersign.deploy.review.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.protocol.evidence.KeyRevision;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
@@ -9,15 +10,21 @@ import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.licence.Licence;
+import io.countersign.protocol.internal.licence.Version;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DERSet;
@@ -39,6 +46,7 @@ import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.asn1.x509.V2TBSCertListGenerator;
 import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ReviewTest {
   private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
@@ -202,6 +210,29 @@ class ReviewTest {
 
     assertThat(shown(Review.of(ring, request, Octets.of(revision.unsigned().octets()), false)))
         .contains("change purposes of key main: x509 (was document");
+  }
+
+  @Test
+  void aLicenceShowsItsFieldsAndMatchesOnlyItsPackage(@TempDir Path folder) throws IOException {
+    Path copy = Files.writeString(folder.resolve("package"), "firmware");
+    String sha256 = Octets.of(Files.readAllBytes(copy)).sha256().hex();
+    Instant end = Instant.parse("2030-01-02T00:00:00Z");
+    Licence licence =
+        Licence.of("other", "pump", new Version("2.1"), sha256, 8, Instant.EPOCH, end, "T-1");
+    byte[] bytes = licence.unsigned(MADE.ring().swa().publicKey()).octets();
+    SigningRequest request =
+        TestPurposes.request(MADE, TestRing.MAIN, "licence", licence.title(), bytes, Instant.now())
+            .request();
+
+    Review review = Review.of(MADE.ring(), request, Octets.of(bytes), false);
+
+    assertThat(shown(review))
+        .contains("product: pump", "version: 2.1", sha256, "for: terminal T-1", "until: " + end);
+    assertThat(review.warnings()).singleElement().asString().contains("not this ring");
+    Optional<Octets> content = Optional.of(Octets.of(bytes));
+    assertThat(SigningInputs.formatOf(request, content, copy)).contains("licence");
+    assertThat(SigningInputs.formatOf(request, content, Files.writeString(copy, "Firmware")))
+        .isEmpty();
   }
 
   private static Review record(Ring ring, byte[] bytes) {
