@@ -61,7 +61,7 @@ public final class HttpApi {
   public static Answers standingBy(ActorSystem<?> system, Supplier<String> who) {
     return request ->
         CompletableFuture.completedFuture(
-            Routes.early(
+            ProblemResponses.early(
                 request, standby(request, who), ClientIdentity.hasCertificate(request), system));
   }
 

@@ -4,7 +4,6 @@ import static akka.http.javadsl.server.Directives.complete;
 import static akka.http.javadsl.server.Directives.completeWithFuture;
 import static akka.http.javadsl.server.Directives.concat;
 import static akka.http.javadsl.server.Directives.extractRequest;
-import static akka.http.javadsl.server.Directives.failWith;
 import static akka.http.javadsl.server.Directives.get;
 import static akka.http.javadsl.server.Directives.handleExceptions;
 import static akka.http.javadsl.server.Directives.handleRejections;
@@ -28,13 +27,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
 import akka.http.javadsl.model.StatusCodes;
-import akka.http.javadsl.model.headers.Connection;
-import akka.http.javadsl.server.ExceptionHandler;
-import akka.http.javadsl.server.MethodRejection;
-import akka.http.javadsl.server.RejectionHandler;
 import akka.http.javadsl.server.Route;
-import akka.http.scaladsl.model.EntityStreamException;
-import akka.http.scaladsl.model.EntityStreamSizeException;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
@@ -59,16 +52,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
@@ -76,15 +64,8 @@ import scala.jdk.javaapi.FutureConverters;
  * parameters, body. Every failure is answered with a {@link Problem}.
  */
 final class Routes {
-  private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
   private static final ContentType PEM =
       ContentTypes.create(MediaTypes.applicationBinary("x-pem-file", true));
-
-  /** Bytes of a rejected body that are drained, so that the client can read the response. */
-  private static final long DRAINED_MAX = 16L * 1024 * 1024;
-
-  /** Akka HTTP has no exception type for a chunk over the limit, only this text. */
-  private static final String CHUNK_TOO_LARGE = "HTTP chunk size exceeds";
 
   /** Paths that a card may call by itself, by the segment after {@code v1}. */
   private static final Set<String> FOR_CARDS = Set.of("inbox", "records", "attachments");
@@ -94,11 +75,9 @@ final class Routes {
 
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
 
-  private final ActorSystem<?> system;
-  private final ActorRef<CoordinatorCommand> coordinator;
   private final Ring ring;
   private final Asker asker;
-  private final BodyReader bodies;
+  private final ProblemResponses problems;
   private final ResponseBudget answers;
   private final RecordRoutes records;
   private final RequestRoutes requests;
@@ -123,11 +102,10 @@ final class Routes {
       ActorRef<CoordinatorCommand> coordinator,
       HttpSetup setup,
       Optional<AgreementKey> agreement) {
-    this.system = system;
-    this.coordinator = coordinator;
     this.ring = setup.ring();
     this.asker = new Asker(coordinator, setup.limits().answer(), system);
-    this.bodies = new BodyReader(system, setup);
+    BodyReader bodies = new BodyReader(system, setup);
+    this.problems = new ProblemResponses(system, coordinator, bodies);
     this.answers = new ResponseBudget(system);
     Executor disk = system.dispatchers().lookup(DispatcherSelector.blocking());
     this.records = new RecordRoutes(setup, asker, bodies, disk);
@@ -182,7 +160,7 @@ final class Routes {
     return extractRequest(
         request ->
             handleExceptions(
-                problems(request, () -> ClientIdentity.name(request, ring)),
+                problems.handler(request, () -> ClientIdentity.name(request, ring)),
                 () -> routes.apply(request)));
   }
 
@@ -238,7 +216,7 @@ final class Routes {
     }
     String card = calls.cardHolder(request);
     return handleExceptions(
-        problems(request, () -> card), () -> cardRoutes(request, card, accounting));
+        problems.handler(request, () -> card), () -> cardRoutes(request, card, accounting));
   }
 
   /** Lists the identity keys that services have lost, so that they can learn of it and seal. */
@@ -292,7 +270,7 @@ final class Routes {
     Route api = mapUnmatchedPath(Routes::withoutEmptySegments, () -> pathPrefix("v1", v1));
     return mapResponse(
         response -> accounting.charge(response, caller),
-        () -> handleRejections(unmatched(request), () -> api));
+        () -> handleRejections(ProblemResponses.unmatched(request), () -> api));
   }
 
   private Route v1(HttpRequest request, String requester) {
@@ -344,44 +322,6 @@ final class Routes {
   /** Drops doubled and trailing slashes, which the API ignores. */
   private static String withoutEmptySegments(String path) {
     return path.replaceAll("/(?=/|$)", "");
-  }
-
-  /**
-   * @param caller gives the name under which a refusal is logged
-   */
-  private ExceptionHandler problems(HttpRequest request, Supplier<String> caller) {
-    return ExceptionHandler.newBuilder()
-        .matchAny(
-            failure -> {
-              Problem problem = problemOf(failure);
-              problem.refusal(caller.get()).ifPresent(coordinator::tell);
-              boolean known = !problem.isUnauthenticated() && !SealedRoutes.isSealed(request);
-              return complete(early(request, problem.response(), known, system));
-            })
-        .build();
-  }
-
-  private static RejectionHandler unmatched(HttpRequest request) {
-    return RejectionHandler.newBuilder()
-        .handleAll(MethodRejection.class, others -> failWith(wrongMethod(request, others)))
-        .handleNotFound(extractRequest(same -> failWith(noSuchPath(same))))
-        .build();
-  }
-
-  /**
-   * Prepares a response that is sent without reading the body. The body is drained, so that a
-   * client that is still sending can read the response. Akka HTTP buffers each chunk whole, so an
-   * unauthenticated client's chunks are left unread and its connection is closed.
-   *
-   * @param known true if the caller showed credentials of the ring
-   */
-  static HttpResponse early(
-      HttpRequest request, HttpResponse response, boolean known, ActorSystem<?> system) {
-    if (!known && request.entity().isChunked()) {
-      return response.addHeader(Connection.create("close"));
-    }
-    request.entity().withSizeLimit(DRAINED_MAX).discardBytes(system);
-    return response;
   }
 
   static List<String> segments(HttpRequest request) {
@@ -458,22 +398,6 @@ final class Routes {
     return Integer.parseInt(limit);
   }
 
-  private static Problem wrongMethod(HttpRequest request, List<MethodRejection> others) {
-    List<String> allowed =
-        others.stream()
-            .map(other -> other.supported().value())
-            .flatMap(method -> method.equals("GET") ? Stream.of("GET", "HEAD") : Stream.of(method))
-            .sorted()
-            .toList();
-    return Problem.methodNotAllowed(
-        request.method().value() + " is not allowed for " + Name.printable(request.getUri().path()),
-        allowed);
-  }
-
-  private static Problem noSuchPath(HttpRequest request) {
-    return Problem.notFound("no such path: " + Name.printable(request.getUri().path()));
-  }
-
   static HttpResponse ok(Object value) {
     return json(StatusCodes.OK.intValue(), value);
   }
@@ -491,29 +415,5 @@ final class Routes {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private Problem problemOf(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    if (cause instanceof Problem problem) {
-      return problem;
-    }
-    if (cause instanceof EntityStreamSizeException) {
-      return bodies.tooLarge();
-    }
-    if (cause instanceof EntityStreamException e) {
-      String why = e.info().summary();
-      return why.startsWith(CHUNK_TOO_LARGE)
-          ? bodies.tooLarge()
-          : Problem.badRequest("the body cannot be read: " + Name.printable(why));
-    }
-    if (cause instanceof TimeoutException) {
-      return bodies.tooSlow();
-    }
-    LOG.error("a request could not be answered", cause);
-    return Problem.internal();
   }
 }
