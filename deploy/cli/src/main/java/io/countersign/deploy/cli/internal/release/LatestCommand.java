@@ -27,6 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** {@code countersign release latest}: has the ring state that a release is the newest. */
 @Command(
@@ -40,6 +41,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class LatestCommand implements Callable<Integer> {
+  @ParentCommand private ReleaseCommand parent = new ReleaseCommand();
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private RequestOptions request = new RequestOptions();
   @Mixin private LicenceKeyOption key = new LicenceKeyOption();
@@ -67,6 +69,7 @@ final class LatestCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    parent.requireNoArguments();
     Instant end = StatementJob.end(until);
     Path path = DocumentSource.filePath(file);
     try (Bundle bundle = Bundle.open(path);

@@ -29,8 +29,10 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code countersign release}: has the ring license a package, and writes its bundle. */
 @Command(
@@ -44,6 +46,7 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = {LatestCommand.class, TrustCommand.class})
 public final class ReleaseCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private RequestOptions request = new RequestOptions();
   @Mixin private LicenceKeyOption key = new LicenceKeyOption();
@@ -122,6 +125,15 @@ public final class ReleaseCommand implements Callable<Integer> {
       Licence licence = licence(session.ring().name(), input.path(), end);
       return new StatementJob(signer, licence, until, jws -> write(jws, input.path(), target))
           .report(session, request, target, "bundle", options.json());
+    }
+  }
+
+  /** Refuses options before a subcommand, which would ignore them and use the default ring. */
+  void requireNoArguments() {
+    if (!spec.commandLine().getParseResult().matchedArgs().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "put all options after 'latest' or 'trust'; write a package of that name as ./NAME");
     }
   }
 

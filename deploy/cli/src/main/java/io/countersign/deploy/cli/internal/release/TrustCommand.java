@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
 
 /** {@code countersign release trust}: writes the keys that terminals are to trust. */
 @Command(
@@ -31,6 +32,7 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class TrustCommand implements Callable<Integer> {
+  @ParentCommand private ReleaseCommand parent = new ReleaseCommand();
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private LicenceKeyOption key = new LicenceKeyOption();
 
@@ -57,6 +59,7 @@ final class TrustCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    parent.requireNoArguments();
     OutputFile target =
         OutputFile.of(
                 output.isEmpty() ? OutputFile.derived("trust.jwks") : output,
