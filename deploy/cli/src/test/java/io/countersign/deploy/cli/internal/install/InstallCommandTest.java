@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.local.JavaCommand;
@@ -147,10 +148,21 @@ class InstallCommandTest {
     assertThat(Archives.names(into)).noneMatch(name -> name.contains("staging"));
   }
 
+  /** The program's own main class is in a later module. */
+  public static final class Child {
+    private Child() {}
+
+    public static void main(String[] arguments) {
+      System.exit(CountersignCommand.run(arguments));
+    }
+  }
+
   private Process start(List<Process> started, String... arguments) throws Exception {
-    List<String> line = arguments(arguments);
-    line.add(0, "install");
-    Process process = new ProcessBuilder(JavaCommand.brief(64, line)).start();
+    List<String> line = new ArrayList<>(JavaCommand.java(64));
+    line.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    line.addAll(List.of(Child.class.getName(), "install"));
+    line.addAll(arguments(arguments));
+    Process process = new ProcessBuilder(line).start();
     started.add(process);
     return process;
   }
