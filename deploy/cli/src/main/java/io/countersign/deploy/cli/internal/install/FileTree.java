@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -30,7 +29,7 @@ final class FileTree {
 
   private final Path root;
   private final Unpacker.Limits limits;
-  private final List<Path> directories = new ArrayList<>();
+  private final List<Path> written = new ArrayList<>();
   private final byte[] buffer = new byte[64 * 1024];
   private int entries;
   private int files;
@@ -39,7 +38,7 @@ final class FileTree {
   FileTree(Path root, Unpacker.Limits limits) throws IOException {
     this.root = root;
     this.limits = limits;
-    directories.add(createDirectory(root));
+    written.add(createDirectory(root));
   }
 
   /** Creates a directory of mode 0755, whatever the umask is. */
@@ -68,7 +67,7 @@ final class FileTree {
     }
   }
 
-  /** Writes and syncs a file. Only its owner may write to it, whatever the mode says. */
+  /** Writes a file. Only its owner may write to it, whatever the mode says. */
   void file(String name, int mode, long size, InputStream content) throws IOException {
     Path path = resolve(name);
     if ((mode & SETUID_OR_SETGID) != 0) {
@@ -89,19 +88,21 @@ final class FileTree {
         throw refused(name, "does not have the size that it declares");
       }
       Files.setAttribute(path, "unix:mode", (mode & 0755) | 0400);
-      out.force(true);
     }
     bytes += size;
     files++;
+    written.add(path);
   }
 
-  /** Syncs the directories, and returns the number of files. */
+  /** Syncs everything, only now so that a refusal is quick, and returns the number of files. */
   int finish() throws IOException {
     if (files == 0) {
       throw refused("it holds no file");
     }
-    for (Path directory : directories) {
-      DurableFiles.syncDirectory(directory);
+    for (Path path : written) {
+      try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+        channel.force(true);
+      }
     }
     return files;
   }
@@ -115,11 +116,15 @@ final class FileTree {
     }
     directories(path.resolveSibling(""), entry);
     count();
-    directories.add(createDirectory(path));
+    written.add(createDirectory(path));
   }
 
   private void count() {
-    if (++entries > limits.entries()) {
+    requireRoomFor(++entries);
+  }
+
+  void requireRoomFor(long allEntries) {
+    if (allEntries > limits.entries()) {
       throw refused("it has more than the limit of " + limits.entries() + " entries");
     }
   }

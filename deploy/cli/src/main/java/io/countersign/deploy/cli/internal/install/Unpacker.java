@@ -8,6 +8,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -112,6 +114,7 @@ public final class Unpacker {
   }
 
   private static void zip(Path file, FileTree tree) throws IOException {
+    tree.requireRoomFor(zip64Entries(file));
     try (ZipFile zip = openZip(file)) {
       for (ZipArchiveEntry entry : Collections.list(zip.getEntries())) {
         String name = entry.getName();
@@ -139,6 +142,24 @@ public final class Unpacker {
         }
       }
     }
+  }
+
+  /**
+   * Returns the count in a Zip64 end record, or 0. Only such an archive can have more than 65,535
+   * entries, all of which the library would read into memory.
+   */
+  private static long zip64Entries(Path file) throws IOException {
+    byte[] tail;
+    try (InputStream in = Files.newInputStream(file)) {
+      in.skipNBytes(Math.max(0, Files.size(file) - 2 * BUFFER));
+      tail = in.readAllBytes();
+    }
+    String text = new String(tail, ISO_8859_1);
+    // The Zip64 end record has 56 bytes, and its locator 20; the ordinary end record follows.
+    int record = text.lastIndexOf("PK\005\006") - 20 - 56;
+    return text.startsWith("PK\006\006", record)
+        ? ByteBuffer.wrap(tail).order(ByteOrder.LITTLE_ENDIAN).getLong(record + 32)
+        : 0;
   }
 
   private static ZipFile openZip(Path file) {

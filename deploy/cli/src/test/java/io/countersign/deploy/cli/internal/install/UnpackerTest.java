@@ -104,6 +104,14 @@ class UnpackerTest {
   }
 
   @Test
+  void refusesALargeZipByItsStatedCountAlone() {
+    ByteBuffer archive = ByteBuffer.allocate(4 + 56 + 20 + 22).order(ByteOrder.LITTLE_ENDIAN);
+    archive.putInt(0, 0x04034b50).putInt(4, 0x06064b50).putInt(4 + 56 + 20, 0x06054b50);
+
+    refuses("limit of 8 entries", archive.putLong(4 + 32, 5_000_000).array());
+  }
+
+  @Test
   void refusesDamagedArchives() throws IOException {
     Entry[] entries = {file("a", "1".repeat(1000)), file("b", "2")};
     byte[] whole = tar(entries);
