@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -68,6 +69,17 @@ final class Gate {
 
   WebRoute post(Act act, Handler handler) {
     return WebRoute.post(Calls.PREFIX + act.label(), MAX_BYTES, call -> admit(act, handler, call));
+  }
+
+  /** Returns a route that needs no role. Its handler checks the caller's rights. */
+  <T> WebRoute post(String op, Class<T> type, BiFunction<Caller, T, Object> handler) {
+    return WebRoute.post(
+        Calls.PREFIX + op,
+        MAX_BYTES,
+        call -> {
+          Caller caller = identified(op, call, () -> caller(call));
+          return audited(caller, op, call, () -> handler.apply(caller, body(call, type)));
+        });
   }
 
   List<WebRoute> sessionRoutes() {

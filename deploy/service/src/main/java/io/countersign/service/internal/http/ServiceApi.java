@@ -29,7 +29,7 @@ public final class ServiceApi implements AutoCloseable {
   /**
    * Starts listening.
    *
-   * @param folder holds large results until they are sent
+   * @param folder holds the mirror, and large results until they are sent
    * @param operators the operators' routes, which come last
    * @throws IOException if the address cannot be bound
    */
@@ -44,12 +44,14 @@ public final class ServiceApi implements AutoCloseable {
       throws IOException {
     Metrics metrics = new Metrics();
     List<WebRoute> routes = new ArrayList<>(new ApiRoutes(service, audit, metrics).routes());
+    routes.add(LinkRoute.of(service, audit, metrics, clock));
     routes.addAll(operators);
+    DoRoute calls = new DoRoute(service, audit, metrics, folder, new DoRoute.Threads(quick, slow));
     server =
         WebServer.api(
             address,
             tls,
-            new DoRoute(service, audit, metrics, folder, new DoRoute.Threads(quick, slow)),
+            new MirrorRoute(folder.resolve("mirror"), quick, calls),
             routes.stream().map(ServiceApi::withProblems).toList(),
             clock);
   }

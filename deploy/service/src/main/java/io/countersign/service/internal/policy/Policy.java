@@ -20,6 +20,7 @@ public final class Policy {
   private final Map<Sentence, List<Rule>> bySentence;
   private final Map<Role, Callers> roles;
   private final LogonRules logon;
+  private final Map<String, Product> products;
 
   Policy(
       String domain,
@@ -27,7 +28,8 @@ public final class Policy {
       Map<String, Label> labels,
       List<Rule> rules,
       Map<Role, Callers> roles,
-      LogonRules logon) {
+      LogonRules logon,
+      Map<String, Product> products) {
     this.domain = domain;
     this.serial = serial;
     this.labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
@@ -35,6 +37,7 @@ public final class Policy {
     this.bySentence = rules.stream().collect(Collectors.groupingBy(Rule::sentence));
     this.roles = Map.copyOf(roles);
     this.logon = logon;
+    this.products = Map.copyOf(products);
   }
 
   public String domain() {
@@ -57,6 +60,28 @@ public final class Policy {
 
   public LogonRules logon() {
     return logon;
+  }
+
+  public List<Product> products() {
+    return List.copyOf(products.values());
+  }
+
+  /**
+   * Returns a product's terms.
+   *
+   * @throws ServiceException {@code no-product}
+   */
+  public Product product(String name) {
+    Product product = products.get(name);
+    if (product == null) {
+      throw new ServiceException(
+          403,
+          "no-product",
+          "the policy has no product "
+              + Words.quoted(name)
+              + ": check the name, or add it to 'products'");
+    }
+    return product;
   }
 
   /**

@@ -59,11 +59,13 @@ public final class PolicyReader {
     List<Rule> rules = rules(file, defined);
     Map<Role, Callers> roles = roles(file.block("roles"), defined);
     LogonRules logon = logon(file.block("logon"), defined);
+    Map<String, Product> products = ProductReader.read(file, defined);
     file.close();
     findings.throwIfAny(origin);
     Consistency.check(rules, findings);
     findings.throwIfAny(origin);
-    return new Policy(domain, Long.parseLong(serial), defined.labels(), rules, roles, logon);
+    return new Policy(
+        domain, Long.parseLong(serial), defined.labels(), rules, roles, logon, products);
   }
 
   private static List<Rule> rules(Block file, Definitions defined) {

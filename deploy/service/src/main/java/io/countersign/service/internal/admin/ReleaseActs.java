@@ -1,0 +1,159 @@
+package io.countersign.service.internal.admin;
+
+import io.countersign.deploy.web.internal.WebRoute;
+import io.countersign.protocol.internal.licence.Licence;
+import io.countersign.protocol.internal.licence.Statement;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.audit.Audit;
+import io.countersign.service.internal.link.Catalogue;
+import io.countersign.service.internal.link.Deliveries;
+import io.countersign.service.internal.link.LinkKeys;
+import io.countersign.service.internal.node.LifeCycle;
+import io.countersign.service.internal.policy.Caller;
+import io.countersign.service.internal.policy.Product;
+import io.countersign.service.internal.storage.Storage;
+import java.io.ByteArrayInputStream;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/** The calls of a product's publishers, and their JSON bodies. An unused text is empty. */
+public final class ReleaseActs {
+  private static final int RSA_BITS = 3072;
+
+  /** A licence, a latest statement, or both. */
+  public record Release(String product, String licence, String latest) {}
+
+  /** A terminal's certificate in DER, followed by those of its issuers. */
+  public record Recipient(String product, List<Octets> chain) {}
+
+  public record Sealed(String jwe) {}
+
+  /** The public link keys, each a JWK as JSON text. */
+  public record PublicKeys(List<String> keys) {}
+
+  private final LifeCycle life;
+  private final Audit audit;
+  private final Clock clock;
+
+  ReleaseActs(LifeCycle life, Audit audit, Clock clock) {
+    this.life = life;
+    this.audit = audit;
+    this.clock = clock;
+  }
+
+  List<WebRoute> routes(Gate gate) {
+    return List.of(
+        gate.post("link-keys", Map.class, (by, nothing) -> keys(by)),
+        gate.post("prepare", Release.class, this::prepare),
+        gate.post("publish", Release.class, this::publish),
+        gate.post("deliver", Recipient.class, this::deliver));
+  }
+
+  private PublicKeys keys(Caller by) {
+    if (life.policy().rolesOf(by).isEmpty()
+        && life.policy().products().stream().noneMatch(one -> one.publishers().contains(by))) {
+      throw ServiceException.denied(
+          by.name() + " needs a role, or a place in a product's 'publishers' in the policy");
+    }
+    return life.withKeys(
+        unsealed -> {
+          Storage rows = unsealed.keys().rows(Catalogue.OWNER);
+          LinkKeys.provide(rows, RSA_BITS, () -> write("link-keys-created", by, Map.of()));
+          return new PublicKeys(LinkKeys.read(rows).published());
+        });
+  }
+
+  private Catalogue.Encrypted prepare(Caller by, Release release) {
+    return asPublisher(
+        by,
+        release.product(),
+        (catalogue, rows) -> {
+          if (!(catalogue.check(release.licence(), release.latest()) instanceof Licence licence)) {
+            throw ServiceException.badRequest("only a licence has a package to prepare");
+          }
+          write("package-key-issued", by, facts(licence));
+          return catalogue.prepare(licence);
+        });
+  }
+
+  private Object publish(Caller by, Release release) {
+    return asPublisher(
+        by,
+        release.product(),
+        (catalogue, rows) -> {
+          catalogue.publish(
+              release.licence(),
+              release.latest(),
+              statement -> {
+                Map<String, Object> facts = facts(statement);
+                facts.put("latest", !release.latest().isEmpty());
+                write("release-published", by, facts);
+              });
+          return Map.of();
+        });
+  }
+
+  private Sealed deliver(Caller by, Recipient recipient) {
+    return asPublisher(
+        by,
+        recipient.product(),
+        (catalogue, rows) ->
+            new Sealed(
+                new Deliveries(
+                        catalogue,
+                        LinkKeys.read(rows),
+                        facts -> write("delivery-written", by, facts))
+                    .start(certificates(recipient.chain()))));
+  }
+
+  private <T> T asPublisher(Caller by, String name, BiFunction<Catalogue, Storage, T> act) {
+    Product product = life.policy().product(name);
+    product.requirePublisher(by);
+    return life.withKeys(
+        unsealed -> {
+          Storage rows = unsealed.keys().rows(Catalogue.OWNER);
+          return act.apply(
+              new Catalogue(rows, product, Catalogue.issuer(life.ring(), product), clock.instant()),
+              rows);
+        });
+  }
+
+  private static List<X509Certificate> certificates(List<Octets> chain) {
+    List<X509Certificate> parsed = new ArrayList<>();
+    try {
+      for (Octets der : chain) {
+        parsed.add(
+            (X509Certificate)
+                CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(der.toByteArray())));
+      }
+    } catch (CertificateException e) {
+      throw ServiceException.badRequest("the chain holds a damaged certificate");
+    }
+    return parsed;
+  }
+
+  private static Map<String, Object> facts(Statement statement) {
+    return new HashMap<>(
+        Map.of(
+            "product", statement.product(),
+            "version", statement.version().text(),
+            "sha256", statement.sha256(),
+            "terminal", statement instanceof Licence licence ? licence.recipient() : ""));
+  }
+
+  private void write(String kind, Caller by, Map<String, Object> facts) {
+    Map<String, Object> body = new HashMap<>(facts);
+    body.put("by", by.name());
+    audit.write(LogEntry.of(kind, body));
+  }
+}
