@@ -24,6 +24,7 @@ import io.countersign.deploy.cli.internal.inbox.RefuseCommand;
 import io.countersign.deploy.cli.internal.inbox.RehearseCommand;
 import io.countersign.deploy.cli.internal.inbox.WatchCommand;
 import io.countersign.deploy.cli.internal.inbox.WithdrawCommand;
+import io.countersign.deploy.cli.internal.install.FetchCommand;
 import io.countersign.deploy.cli.internal.install.InstallCommand;
 import io.countersign.deploy.cli.internal.node.NodeCommands;
 import io.countersign.deploy.cli.internal.pkcs11.Pkcs11Commands;
@@ -98,7 +99,9 @@ public final class CountersignCommand implements Runnable {
                   CaCommands.class,
                   Pkcs11Commands.class,
                   KeyCommands.class)),
-          new Group("Release software", List.of(ReleaseCommand.class, InstallCommand.class)),
+          new Group(
+              "Release software",
+              List.of(ReleaseCommand.class, FetchCommand.class, InstallCommand.class)),
           new Group(
               "Approve",
               List.of(

@@ -91,18 +91,7 @@ public final class InstallCommand implements Callable<Integer> {
     try {
       result = back ? goBack() : install();
     } catch (EvidenceException e) {
-      throw switch (e.check()) {
-        case "licence:expired",
-            "licence:early",
-            "licence:recipient",
-            "licence:product",
-            "licence:older",
-            "licence:latest" ->
-            new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()));
-        case "licence:trust" ->
-            new CommandFailure(ExitCode.LOCAL, trustFile + ": " + e.getMessage());
-        default -> e;
-      };
+      throw failure(e, String.valueOf(trustFile));
     }
     if (format == RingOptions.Format.json) {
       Console.json(result);
@@ -117,6 +106,21 @@ public final class InstallCommand implements Callable<Integer> {
                   result.previous() == null ? "" : " (previous: " + result.previous() + ")"));
     }
     return ExitCode.DONE.code();
+  }
+
+  /** Gives a failed check of a licence its exit code. */
+  static RuntimeException failure(EvidenceException e, String trustFile) {
+    return switch (e.check()) {
+      case "licence:expired",
+          "licence:early",
+          "licence:recipient",
+          "licence:product",
+          "licence:older",
+          "licence:latest" ->
+          new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()));
+      case "licence:trust" -> new CommandFailure(ExitCode.LOCAL, trustFile + ": " + e.getMessage());
+      default -> e;
+    };
   }
 
   private Installation.Result install() throws IOException {
@@ -138,7 +142,8 @@ public final class InstallCommand implements Callable<Integer> {
         limits = new Unpacker.Limits(maxUnpacked.longValue() << 20, limits.entries());
       }
       try (VersionedDirectory directory = open()) {
-        return Installation.install(directory, bundle, licence, latest, limits);
+        return Installation.install(
+            directory, out -> bundle.copyPackage(licence, out), licence, latest, limits);
       }
     }
   }

@@ -3,7 +3,6 @@ package io.countersign.deploy.cli.internal.install;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.install.VersionedDirectory.State;
-import io.countersign.protocol.internal.licence.Bundle;
 import io.countersign.protocol.internal.licence.Latest;
 import io.countersign.protocol.internal.licence.Licence;
 import io.countersign.protocol.internal.licence.Licences;
@@ -53,10 +52,10 @@ final class Installation {
 
   private Installation() {}
 
-  /** Installs a bundle's package. The caller has verified the licence and the statement. */
+  /** Installs a package. The caller has verified the licence and the statement. */
   static Result install(
       VersionedDirectory directory,
-      Bundle bundle,
+      VersionedDirectory.CheckedSource source,
       Licence licence,
       @Nullable Latest latest,
       Unpacker.Limits limits)
@@ -70,7 +69,7 @@ final class Installation {
       notes.put(LATEST_ISSUED, Instant.ofEpochSecond(latest.issued()).toString());
     }
     var version = new VersionedDirectory.Version(licence.version().text(), licence.sha256());
-    directory.stage(version, out -> bundle.copyPackage(licence, out), licence.product(), limits);
+    directory.stage(version, source, licence.product(), limits);
     return Result.of(
         directory.switchTo(version, notes),
         !before.map(State::current).equals(Optional.of(version)));

@@ -12,7 +12,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
@@ -24,10 +26,12 @@ final class AdminClient {
   private record Problem(String code, String detail) {}
 
   private final URI url;
+  private final Optional<Path> folder;
   private final HttpClient http;
 
-  AdminClient(URI url, SSLContext tls) {
+  AdminClient(URI url, Optional<Path> folder, SSLContext tls) {
     this.url = url;
+    this.folder = folder;
     this.http =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -38,6 +42,11 @@ final class AdminClient {
 
   URI url() {
     return url;
+  }
+
+  /** Returns the service's own directory, if its node is on this machine. */
+  Optional<Path> folder() {
+    return folder;
   }
 
   /** Returns the public status, which is not audited and therefore suits polling. */

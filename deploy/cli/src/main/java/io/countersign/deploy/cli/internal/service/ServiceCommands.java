@@ -23,6 +23,9 @@ import picocli.CommandLine.Command;
       LabelCommands.Export.class,
       LabelCommands.ImportKey.class,
       LabelCommands.Import.class,
+      PublishCommand.class,
+      LinkCommands.Pin.class,
+      LinkCommands.Deliver.class,
       InviteCommand.class,
       UserCommands.class
     })

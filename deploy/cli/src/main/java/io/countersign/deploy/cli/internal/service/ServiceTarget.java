@@ -65,18 +65,20 @@ final class ServiceTarget {
               .orElseThrow(
                   () -> Names.mistake("the requester's TLS key is not the ring's: run 'doctor'"));
       if (url != null && node.isEmpty()) {
-        return client(url, Optional.ofNullable(trust), own);
+        return client(url, Optional.empty(), Optional.ofNullable(trust), own);
       }
       Ring.Party party = party(session.ring());
       URI address = URI.create("https://" + party.address());
       Optional<Path> anchors = Optional.ofNullable(trust);
+      Optional<Path> folder = Optional.empty();
       Path config = options.folder().node(party.name()).config();
       if (Files.exists(config)
           && NodeConfigReader.read(config).part() instanceof NodeConfig.ServicePart local) {
+        folder = Optional.of(local.folder());
         address = local.url().orElse(address);
         anchors = anchors.or(() -> Optional.of(certificate(local, party.name())));
       }
-      return client(url == null ? address : url, anchors, own);
+      return client(url == null ? address : url, folder, anchors, own);
     }
   }
 
@@ -106,12 +108,13 @@ final class ServiceTarget {
     return file;
   }
 
-  private static AdminClient client(URI address, Optional<Path> trusted, TlsIdentity own)
+  private static AdminClient client(
+      URI address, Optional<Path> folder, Optional<Path> trusted, TlsIdentity own)
       throws IOException {
     List<X509Certificate> anchors =
         trusted.isPresent() ? PemIdentity.certificates(trusted.get()) : List.of();
     try {
-      return new AdminClient(address, AnchoredTls.client(anchors, own));
+      return new AdminClient(address, folder, AnchoredTls.client(anchors, own));
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot set up TLS: " + e.getMessage(), e);
     }

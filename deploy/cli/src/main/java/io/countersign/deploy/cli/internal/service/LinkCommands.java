@@ -1,0 +1,97 @@
+package io.countersign.deploy.cli.internal.service;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.countersign.client.internal.StagedFile;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.web.internal.PemIdentity;
+import io.countersign.protocol.internal.licence.Trust;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.admin.ReleaseActs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that write files for terminals. */
+final class LinkCommands {
+  private LinkCommands() {}
+
+  @Command(
+      name = "trust",
+      description = {
+        "Put the service's link keys into a trust file.",
+        "They replace the link keys that the file has. The first use creates them."
+      })
+  static final class Pin extends AdminCommand {
+    @Parameters(paramLabel = "FILE", description = "A file from 'countersign release trust'.")
+    private Path file = Path.of("");
+
+    @Override
+    ExitCode run(AdminClient service) throws IOException, InterruptedException {
+      List<Trust.Issuer> issuers = Trust.read(file).issuers();
+      var link = service.post("link-keys", Map.of(), ReleaseActs.PublicKeys.class);
+      try (StagedFile staged = StagedFile.beside(file)) {
+        Files.writeString(staged.path(), new Trust(issuers, link.keys()).encode());
+        staged.replace();
+      }
+      return print(
+          Map.of("file", file.toString()), List.of(file + " now has the service's link keys"));
+    }
+  }
+
+  @Command(
+      name = "deliver",
+      description = {
+        "Write a package's key and licence for one terminal.",
+        "The terminal uses the file with 'countersign fetch --delivery', and needs only a mirror."
+      })
+  static final class Deliver extends AdminCommand {
+    @Parameters(paramLabel = "PRODUCT", description = "A published product.")
+    private String product = "";
+
+    @Option(
+        names = "--to",
+        paramLabel = "FILE",
+        required = true,
+        description = "PEM file with the terminal's certificate, then those of its issuers.")
+    private Path to = Path.of("");
+
+    @Option(
+        names = {"-o", "--output"},
+        paramLabel = "FILE",
+        description = "The new file to write (default: standard output).")
+    private String out = OutputFile.STANDARD_OUTPUT;
+
+    @Override
+    ExitCode run(AdminClient service) throws IOException, InterruptedException {
+      OutputFile file = OutputFile.of(out, OutputFile.Existing.forced(false), List.of());
+      var recipient = new ReleaseActs.Recipient(product, chain());
+      ReleaseActs.Sealed sealed = service.post("deliver", recipient, ReleaseActs.Sealed.class);
+      if (!(options().json() && file.isStandardOutput())) {
+        file.writePrivately(Octets.of(sealed.jwe().getBytes(US_ASCII)));
+      }
+      return print(sealed, file.isStandardOutput() ? List.of() : List.of("wrote " + out));
+    }
+
+    private List<Octets> chain() throws IOException {
+      List<Octets> chain = new ArrayList<>();
+      for (X509Certificate certificate : PemIdentity.certificates(to)) {
+        try {
+          chain.add(Octets.of(certificate.getEncoded()));
+        } catch (CertificateEncodingException e) {
+          throw new IOException(to + " holds a damaged certificate: take another copy", e);
+        }
+      }
+      return chain;
+    }
+  }
+}
