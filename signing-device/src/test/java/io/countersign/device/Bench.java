@@ -10,8 +10,10 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.log.NodeIdentity;
+import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -121,6 +123,12 @@ final class Bench {
           return false;
         }
       };
+
+  /** Applies a record that names one build, and returns it. */
+  static String nameBuild(Ring ring, String hash) {
+    Software only = Software.of(new Software.Build(hash, "1.0", hash, 1), List.of());
+    return new TestPeople(TEST_RING).take(ring, RingChange.of(ring).policy(p -> p.with(only)));
+  }
 
   /** Returns a valid next configuration record for the admin key to sign. */
   static byte[] nextRecord() {

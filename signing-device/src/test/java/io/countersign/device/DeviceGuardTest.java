@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.countersign.device.internal.core.Job;
 import io.countersign.device.internal.guard.AlarmBoard;
+import io.countersign.device.internal.guard.BuildGate;
 import io.countersign.device.internal.guard.GuardGate;
 import io.countersign.device.internal.guard.GuardMessage;
 import io.countersign.device.internal.guard.SoftwareMismatches;
@@ -112,7 +113,7 @@ class DeviceGuardTest {
   private final AtomicReference<Consumer<byte[]>> sink = new AtomicReference<>();
   private final ShareVault vault = ShareVault.closed(Bench.ENGINE);
   private final List<Alarm> alarms = new CopyOnWriteArrayList<>();
-  private final GuardGate gate = new GuardGate(clock::get, new AlarmBoard(alarms::add));
+  private GuardGate gate = new GuardGate(clock::get, new AlarmBoard(alarms::add));
   private final TestProbe<Object> probe = KIT.createTestProbe();
   private static final Octets OTHER_SOFTWARE = Octets.of(new byte[32]).sha256();
 
@@ -1171,6 +1172,60 @@ class DeviceGuardTest {
       }
     }
     await(() -> assertThat(gate.isOpen()).isFalse());
+    KIT.stop(guard);
+  }
+
+  /** The device's own record names no build, as if it had been away. */
+  @Test
+  void aBuildThatTheSourcesRecordDropsDisarmsAndErasesByNoRule() {
+    threats =
+        Stream.of(ThreatEvent.WRONG_SOFTWARE, ThreatEvent.MISSING_BEATS, ThreatEvent.LONG_ABSENCE)
+            .map(
+                event ->
+                    new ThreatRule(
+                        event, 1, Duration.ofMinutes(5), ThreatRule.Action.ERASE, Duration.ZERO))
+            .toList();
+    ActorRef<GuardMessage> guard = guard();
+    awaitListening();
+    beatsByRecord(guard, 1, OTHER_SOFTWARE, SOFTWARE);
+    awaitArmed();
+
+    beatsByRecord(guard, 2 * eraseAfter.toSeconds(), OTHER_SOFTWARE);
+    assertThat(gate.isOpen()).isFalse();
+    await(() -> assertThat(vault.ready()).isEmpty());
+    await(() -> assertThat(alarms).hasSize(1));
+
+    beatsByRecord(guard, 1, SOFTWARE);
+    awaitArmed();
+    assertThat(destroyed).hasValue(0);
+    KIT.stop(guard);
+  }
+
+  private void beatsByRecord(ActorRef<GuardMessage> guard, long seconds, Octets... builds) {
+    for (long second = 0; second < seconds && destroyed.get() == 0; second++) {
+      for (Octets build : builds) {
+        long now = clock.get().wall().toEpochMilli();
+        sink.get().accept(sealer.beatByRecord(Bench.device(1), Beat.Kind.SIGNED, now, build));
+      }
+      runASecond(guard);
+    }
+  }
+
+  @Test
+  void theDevicesOwnRecordOverrulesASourceThatExpectsItsBuild() {
+    ring = Bench.TEST_RING.freshRing();
+    gate =
+        new GuardGate(clock::get, new AlarmBoard(alarms::add), new BuildGate(ring, SOFTWARE.hex()));
+    ActorRef<GuardMessage> guard = guard();
+    beat();
+    awaitArmed();
+
+    Bench.nameBuild(ring, OTHER_SOFTWARE.hex());
+    assertThat(gate.refusal("device-1").orElseThrow().check()).isEqualTo("guard:software");
+    await(() -> assertThat(vault.ready()).isEmpty());
+
+    Bench.nameBuild(ring, SOFTWARE.hex());
+    awaitArmed();
     KIT.stop(guard);
   }
 

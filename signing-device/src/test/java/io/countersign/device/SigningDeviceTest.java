@@ -10,6 +10,8 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.device.internal.core.Job;
+import io.countersign.device.internal.guard.BuildGate;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeLog;
@@ -17,6 +19,7 @@ import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.DeviceState;
 import io.countersign.protocol.wire.DeviceProtocol.HeadTold;
@@ -169,6 +172,56 @@ class SigningDeviceTest {
 
     assertThat(records(1).stream().map(LogRecord::kind))
         .containsExactly("device-started", "vote", "hop-start", "hop-answer");
+  }
+
+  @Test
+  void holdsSharesOnlyWhileTheRecordNamesItsBuild() throws Exception {
+    String own = "a".repeat(64);
+    Ring ring = Bench.TEST_RING.freshRing();
+    Ring admin = ring.snapshot();
+    ShareVault vault = Bench.vault(1);
+    ShareSource shares =
+        new ShareSource() {
+          @Override
+          public ShareVault open() {
+            return Bench.vault(1);
+          }
+
+          @Override
+          public boolean has(String key, PublicRecord record) {
+            return true;
+          }
+        };
+    devices.put(
+        1,
+        KIT.spawn(
+            SigningDevice.create(
+                new DeviceSetup(
+                    Bench.device(1),
+                    ring,
+                    Bench.identity(1),
+                    Bench.agreement(1),
+                    vault,
+                    shares,
+                    openLog(1),
+                    coordinator,
+                    clock,
+                    new SecureRandom(),
+                    DeviceLimits.DEFAULT,
+                    new BuildGate(ring, own),
+                    next -> {}))));
+    awaitRecorded();
+
+    tell(1, new DeviceProtocol.NextRecord(Bench.nameBuild(admin, "b".repeat(64))));
+    KIT.createTestProbe()
+        .awaitAssert(Duration.ofSeconds(30), () -> assertThat(vault.ready()).isEqualTo(List.of()));
+    TestAttempt attempt = TestAttempt.parallel(1, 1, 2, 4);
+    tell(1, attempt.prepare(1));
+    assertThat(coordinator.receive(Refused.class).refusal().check()).isEqualTo("guard:software");
+
+    tell(1, new DeviceProtocol.NextRecord(Bench.nameBuild(admin, own)));
+    KIT.createTestProbe()
+        .awaitAssert(Duration.ofSeconds(30), () -> assertThat(vault.ready()).contains("main/add"));
   }
 
   @Test

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 final class SoftwareRules {
 
   private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
-  private static final Pattern VERSION = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.+_~-]{0,63}");
+  private static final Pattern VERSION =
+      Pattern.compile("(?=.{1,64}$)[0-9]+(\\.[0-9]+)*(-[0-9A-Za-z-]+(\\.[0-9A-Za-z-]+)*)?");
 
   private SoftwareRules() {}
 

@@ -10,6 +10,7 @@ import io.countersign.protocol.engine.SessionKey;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.RunningBuild;
 import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -582,6 +583,20 @@ class EnvelopeTest {
     assertThat(ChannelName.formatVersion(CHANNEL)).as("the first release").isEqualTo(1);
     for (long millis : new long[] {0, MILLIS, Long.MAX_VALUE}) {
       assertThat(ChannelName.formatVersion(ChannelName.of(2, millis, -1))).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aChannelNameAnnouncesTheStartOfTheSoftwareHash() {
+    assertThat(ChannelName.build(CHANNEL)).as("the first release").isEmpty();
+    assertThat(ChannelName.build(ChannelName.of(3, MILLIS, -1))).as("unknown").isEmpty();
+    RunningBuild.set(Octets.ofHex("0123456789".repeat(6) + "abcd"));
+    try {
+      String name = ChannelName.of(3, MILLIS, -1);
+      assertThat(name).matches("[0-9]{15}-01234567ffffffff");
+      assertThat(ChannelName.build(name)).isEqualTo("01234567");
+    } finally {
+      RunningBuild.set(Octets.EMPTY);
     }
   }
 

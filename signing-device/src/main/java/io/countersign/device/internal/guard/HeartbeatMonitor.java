@@ -77,7 +77,10 @@ public final class HeartbeatMonitor {
     noteAbsence(now);
     try {
       Optional<Change> change = after(heartbeat.beat(state, beat, now));
-      expected.put(beat.source(), now.boot());
+      // A limit that is reached first leaves the heartbeat unchecked.
+      if (change.filter(made -> made != Change.ARM).isEmpty()) {
+        expected.put(beat.source(), now.boot());
+      }
       return change;
     } catch (BeatRefused e) {
       if (e.check().equals("beat:software")) {
