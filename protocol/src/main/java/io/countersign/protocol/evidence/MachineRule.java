@@ -76,6 +76,16 @@ public record MachineRule(
     return keys.contains(key) || (keys.isEmpty() && !key.equals(RingRecord.SWA));
   }
 
+  /** Returns the purposes that this rule leaves out if it names none. */
+  public List<String> excludedByDefault() {
+    if (keys.isEmpty()) {
+      return List.of(Purposes.ADMIN, Grant.PURPOSE, Purposes.UNWRAP);
+    }
+    return allowsKey(RingRecord.SWA)
+        ? List.of(Grant.PURPOSE)
+        : List.of(Purposes.ADMIN, Grant.PURPOSE);
+  }
+
   private boolean allowsPurpose(SigningRequest request) {
     boolean revision =
         request.purpose().equals(Purposes.ADMIN) && !request.key().equals(RingRecord.SWA);

@@ -68,7 +68,7 @@ final class PolicyLines {
   private static String rule(MachineRule rule) {
     return "%s, for %s, from %s, named %s%s"
         .formatted(
-            list(rule.purposes(), "ANY PURPOSE"),
+            list(rule.purposes(), "ANY PURPOSE but " + String.join("/", rule.excludedByDefault())),
             list(rule.keys(), "ANY KEY but swa"),
             list(rule.requesters(), "ANY REQUESTER"),
             list(rule.names(), "anything"),

@@ -259,7 +259,9 @@ record Overview(
               .formatted(
                   anyOr(rule.requesters()),
                   rule.keys().isEmpty() ? "any but swa" : Names.listed(rule.keys()),
-                  anyOr(rule.purposes()),
+                  rule.purposes().isEmpty()
+                      ? "any but " + Names.listed(rule.excludedByDefault())
+                      : Names.listed(rule.purposes()),
                   anyOr(rule.names()),
                   rule.perHour() == 0 ? "" : "; " + rule.perHour() + " per hour"));
     }

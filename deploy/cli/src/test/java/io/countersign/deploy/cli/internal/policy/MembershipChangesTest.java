@@ -264,7 +264,8 @@ class MembershipChangesTest {
     assertThat(Overview.of(ring).only("robot").lines())
         .endsWith(
             "  at device-1: main",
-            "  rule: requesters any; keys any but swa; purposes any; names *.tgz; 5 per hour");
+            "  rule: requesters any; keys any but swa; purposes any but admin, grant, unwrap;"
+                + " names *.tgz; 5 per hour");
     Files.writeString(file, "version = 1, rules = [ { keys = [], name = [a], per-hour = 0 } ]");
     assertThatThrownBy(() -> RulesFile.read(file))
         .hasMessageContainingAll("keys of a rule", "name is not a setting", "per-hour");
