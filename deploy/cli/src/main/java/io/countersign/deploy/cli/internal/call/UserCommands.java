@@ -46,7 +46,7 @@ public final class UserCommands {
         description = "The service's node.conf (default: that of the ring's only service here).")
     private @Nullable Path config;
 
-    Path usersFile() {
+    Path usersFile() throws IOException {
       List<Path> configs =
           config == null ? ServiceNodes.configs(ring.folder(), "--config FILE") : List.of(config);
       if (configs.size() > 1) {

@@ -97,7 +97,7 @@ public final class ConfigureCommand implements Callable<Integer> {
   }
 
   /** Reads the records that a node has. */
-  static Ring ringOf(NodeConfig config) throws IOException {
+  public static Ring ringOf(NodeConfig config) throws IOException {
     Ring ring = Ring.pinned(TextFile.line(config.recordFile(), Jws.MAX_CHARS), config.recordPin());
     RecordFolder.beside(config.recordFile()).obey(ring);
     return ring;

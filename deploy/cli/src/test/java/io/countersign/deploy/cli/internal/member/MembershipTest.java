@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.audit.LogAudit;
+import io.countersign.deploy.cli.internal.call.ServiceNodes;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.PartyFiles;
@@ -244,6 +246,19 @@ class MembershipTest {
         .content()
         .contains("b.example")
         .doesNotContain("8443");
+
+    JoinRequest second = newcomer("second", Role.SERVICE, "c.example:7000", "");
+    change = RingChange.of(ring).put(second.party());
+    options.addTo(change, ring, "second", true);
+    sign(change);
+    install("--fingerprint", ring.genesis().hex());
+    assertThat(ServiceNodes.configs(folder(), "")).hasSize(2);
+    sign(RingChange.of(ring).revoke("crypto"));
+    Path live = folder().node("second").config();
+    Files.writeString(
+        RecordFolder.beside(NodeConfigReader.read(live).recordFile()).file(ring.sequence()),
+        records.get(records.size() - 1));
+    assertThat(ServiceNodes.configs(folder(), "")).containsExactly(live);
   }
 
   @Test
