@@ -46,6 +46,7 @@ public final class CoordinatorConnection {
   private final @Nullable Requester requester;
   private final SSLParameters parameters;
   private final String base;
+  private final int maxAnswer;
   private volatile HttpClient http;
 
   /** Prepares the connection to the named coordinator, whose API listens at {@code host:port}. */
@@ -61,11 +62,18 @@ public final class CoordinatorConnection {
     this.requester = new Requester(ring, keys, records, tls);
     this.parameters = tls.parameters();
     this.base = "https://" + address;
+    this.maxAnswer = MAX_ANSWER;
     this.http = http(tls.context());
   }
 
   /** Prepares an approver's connection, which has no certificate and fetches no records itself. */
   public CoordinatorConnection(String coordinator, String address, SSLContext tls) {
+    this(coordinator, address, tls, MAX_ANSWER);
+  }
+
+  /** Prepares such a connection, on which an answer of over {@code maxAnswer} bytes fails. */
+  public CoordinatorConnection(String coordinator, String address, SSLContext tls, int maxAnswer) {
+    this.maxAnswer = maxAnswer;
     this.coordinator = coordinator;
     this.requester = null;
     this.parameters = new SSLParameters(null, new String[] {"TLSv1.3"});
@@ -116,13 +124,13 @@ public final class CoordinatorConnection {
   private byte[] send(HttpRequest request) throws InterruptedException {
     Answer got;
     try {
-      got = exchange(http, request);
+      got = exchange(http, request, maxAnswer);
     } catch (IOException e) {
       if (!isUnpinned(e) || !fetchRecords()) {
         throw unreachable(e);
       }
       try {
-        got = exchange(http, request);
+        got = exchange(http, request, maxAnswer);
       } catch (IOException again) {
         throw unreachable(again);
       }
@@ -133,7 +141,7 @@ public final class CoordinatorConnection {
     throw problem(got.status(), got.body().toByteArray());
   }
 
-  static Answer exchange(HttpClient http, HttpRequest request)
+  static Answer exchange(HttpClient http, HttpRequest request, int maxAnswer)
       throws InterruptedException, IOException {
     // The request's own timeout ends when the headers arrive, so the body needs its own.
     long end = System.nanoTime() + request.timeout().orElse(ANSWER).plus(CONNECT).toNanos();
@@ -141,7 +149,7 @@ public final class CoordinatorConnection {
       HttpResponse<Octets> response =
           http.send(
               request,
-              head -> new BoundedBody(MAX_ANSWER, Duration.ofNanos(end - System.nanoTime())));
+              head -> new BoundedBody(maxAnswer, Duration.ofNanos(end - System.nanoTime())));
       return new Answer(response.statusCode(), response.body());
     } catch (IllegalArgumentException e) {
       throw new IOException("the head of the answer cannot be read", e);
@@ -196,7 +204,9 @@ public final class CoordinatorConnection {
   private Answer fetch(HttpClient any, long sequence) throws InterruptedException, IOException {
     String path = "/v1/records/" + sequence;
     return exchange(
-        any, HttpRequest.newBuilder(URI.create(base + path)).timeout(ANSWER).GET().build());
+        any,
+        HttpRequest.newBuilder(URI.create(base + path)).timeout(ANSWER).GET().build(),
+        maxAnswer);
   }
 
   private static ClientException problem(int status, byte[] body) {

@@ -67,7 +67,7 @@ class BoundedBodyTest {
                 answered(
                     "many",
                     "",
-                    (client, request) -> CoordinatorConnection.exchange(client, request).body()))
+                    (client, request) -> CoordinatorConnection.exchange(client, request, 4).body()))
         .hasCauseInstanceOf(IOException.class);
   }
 

@@ -17,6 +17,9 @@ final class Upstream {
   /** Longer than the coordinator's longest wait. */
   private static final Duration ANSWER = Duration.ofSeconds(75);
 
+  /** The largest real answer is a CRL of 8 MiB in base64. Each is held in a node's small heap. */
+  static final int ANSWER_BYTES = 11 * 1024 * 1024;
+
   private static final Pattern CAUSE = Pattern.compile("cannot be reached (\\(.*\\)): ");
   private static final int BAD_GATEWAY = 502;
 
@@ -26,7 +29,7 @@ final class Upstream {
    * @param address {@code HOST:PORT}, from the configuration or the ring's record
    */
   Upstream(String name, String address, SSLContext tls) {
-    this.https = new CoordinatorConnection(name, address, tls);
+    this.https = new CoordinatorConnection(name, address, tls, ANSWER_BYTES);
   }
 
   byte[] get(String target) throws InterruptedException {

@@ -2,6 +2,7 @@ package io.countersign.deploy.console.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.deploy.config.ClientConfig;
@@ -69,7 +70,11 @@ class ConsoleTest {
             new InetSocketAddress(loopback, 0),
             () -> MADE.tls(TestRing.COORDINATOR),
             new SSLParameters(null, new String[] {"TLSv1.3"}),
-            Map.of("/v1/sealed", new NodeListener.Route(1000, body -> body)),
+            Map.of(
+                "/v1/sealed",
+                new NodeListener.Route(1000, body -> body),
+                "/large",
+                new NodeListener.Route(1000, body -> new byte[Upstream.ANSWER_BYTES + 1])),
             CLOCK);
     Endpoint api = new Endpoint("127.0.0.1", coordinator.port());
     List<ClientConfig.Coordinator> configured =
@@ -169,6 +174,17 @@ class ConsoleTest {
             "/api/desk/coordinator-1/v1/sealed")) {
       assertThat(code(post(path, 1))).as(path).isEqualTo("not-found");
     }
+  }
+
+  @Test
+  void doesNotBufferAnOversizedAnswer() {
+    String name = TestRing.COORDINATOR;
+    var upstream =
+        new Upstream(
+            name, "127.0.0.1:" + coordinator.port(), CardTls.pinnedBy(MADE.ring(), name, CLOCK));
+    assertThatThrownBy(() -> upstream.post("/large", new byte[1], "Content-Type", Reply.BYTES))
+        .isInstanceOf(Refusal.class)
+        .hasMessageContaining("more than " + Upstream.ANSWER_BYTES);
   }
 
   @Test
