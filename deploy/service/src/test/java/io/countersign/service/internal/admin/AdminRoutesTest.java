@@ -17,7 +17,7 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -42,23 +42,7 @@ class AdminRoutesTest {
 
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
-    Clock clock =
-        new Clock() {
-          @Override
-          public Instant instant() {
-            return now;
-          }
-
-          @Override
-          public ZoneId getZone() {
-            return ZoneOffset.UTC;
-          }
-
-          @Override
-          public Clock withZone(ZoneId zone) {
-            return this;
-          }
-        };
+    Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
     service = new OperatedService(folder, URI.create("https://localhost:1"), clock);
   }
 
