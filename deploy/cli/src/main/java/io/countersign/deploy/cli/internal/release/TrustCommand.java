@@ -6,12 +6,10 @@ import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.internal.licence.Licences;
 import io.countersign.protocol.internal.licence.Trust;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +41,6 @@ final class TrustCommand implements Callable<Integer> {
   private List<String> products = new ArrayList<>();
 
   @Option(
-      names = "--link-key",
-      paramLabel = "FILE",
-      description = "Also list a service's public link key, a JWK; may be repeated.")
-  private List<Path> linkKeys = new ArrayList<>();
-
-  @Option(
       names = {"-o", "--output"},
       paramLabel = "OUT",
       description = "Where to write it (default: trust.jwks).")
@@ -64,13 +56,10 @@ final class TrustCommand implements Callable<Integer> {
         OutputFile.of(
                 output.isEmpty() ? OutputFile.derived("trust.jwks") : output,
                 OutputFile.Existing.forced(force),
-                CommandInputs.of(options, linkKeys.toArray(Path[]::new)))
+                CommandInputs.of(options))
             .apartFromJson(options.json());
     try (Session session = Session.current(options.existing())) {
       Trust trust = trust(session, key, products);
-      for (Path linkKey : linkKeys) {
-        trust = trust.withLinkKey(Licences.read(linkKey));
-      }
       target.write(Octets.of(trust.encode().getBytes(StandardCharsets.UTF_8)));
       if (options.json()) {
         List<String> ids = trust.issuers().stream().map(one -> Trust.keyId(one.key())).toList();
