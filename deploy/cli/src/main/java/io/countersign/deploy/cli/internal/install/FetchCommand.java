@@ -16,6 +16,7 @@ import io.countersign.protocol.internal.licence.Licence;
 import io.countersign.protocol.internal.licence.Trust;
 import io.countersign.protocol.internal.link.LinkException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,18 +137,9 @@ public final class FetchCommand implements Callable<Integer> {
         "--delivery takes neither --suite nor --ticket");
     require(into == null || output == null, "give only one of --into and --output");
     require((key == null) == (certificate == null), "give --key and --cert together");
-    Fetched fetched;
-    try (Stages stages = progress.open()) {
-      Terminal.Grant grant = grant();
-      fetched = into == null ? write(grant, stages) : install(grant, into, stages);
-      stages.finish();
-    } catch (LinkException e) {
-      boolean refused = e.check().matches("link:(recipient|expired|certificate|ticket|time)");
-      throw new CommandFailure(
-          refused ? ExitCode.REFUSED : ExitCode.INTEGRITY, String.valueOf(e.getMessage()));
-    } catch (EvidenceException e) {
-      throw InstallCommand.failure(e, trust.toString());
-    }
+    Fetched fetched =
+        withGrant(
+            (grant, stages) -> into == null ? write(grant, stages) : install(grant, into, stages));
     if (format == RingOptions.Format.json) {
       Console.json(fetched);
     } else {
@@ -160,6 +152,47 @@ public final class FetchCommand implements Callable<Integer> {
                   fetched.version()));
     }
     return ExitCode.DONE.code();
+  }
+
+  /** Fetches and checks a package with the default suite, which authenticates both sides. */
+  public static void fetchPackage(
+      URI from, String product, Path trust, Path key, Path certificate, Path file)
+      throws IOException {
+    FetchCommand fetch = new FetchCommand();
+    fetch.from = from;
+    fetch.product = product;
+    fetch.trust = trust;
+    fetch.key = key;
+    fetch.certificate = certificate;
+    Path part = file.resolveSibling(file.getFileName() + ".part");
+    fetch.withGrant(
+        (grant, stages) -> {
+          fetch.download(grant, part, stages);
+          try (Bundle bundle = Bundle.open(part);
+              OutputStream out = Files.newOutputStream(file)) {
+            bundle.copyPackage(grant.licence(), out);
+          }
+          Files.delete(part);
+          return fetch.fetched(grant, file, true);
+        });
+  }
+
+  private interface Use {
+    Fetched of(Terminal.Grant grant, Stages stages) throws IOException;
+  }
+
+  private Fetched withGrant(Use use) throws IOException {
+    try (Stages stages = progress.open()) {
+      Fetched fetched = use.of(grant(), stages);
+      stages.finish();
+      return fetched;
+    } catch (LinkException e) {
+      boolean refused = e.check().matches("link:(recipient|expired|certificate|ticket|time)");
+      throw new CommandFailure(
+          refused ? ExitCode.REFUSED : ExitCode.INTEGRITY, String.valueOf(e.getMessage()));
+    } catch (EvidenceException e) {
+      throw InstallCommand.failure(e, trust.toString());
+    }
   }
 
   private Terminal.Grant grant() throws IOException {

@@ -40,10 +40,10 @@ public final class AddRequesterCommand implements Callable<Integer> {
 
   @Option(
       names = "--key",
-      required = true,
       split = ",",
       paramLabel = "KEY",
-      description = "The keys for which it may submit requests.")
+      description =
+          "The keys for which it may submit requests. Without any, it can only watch the ring, as 'node update' needs.")
   private List<String> keys = List.of();
 
   @Option(

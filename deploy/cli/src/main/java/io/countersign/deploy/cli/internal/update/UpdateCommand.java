@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -64,6 +66,9 @@ public final class UpdateCommand implements Callable<Integer> {
       paramLabel = "FILE|URL",
       description = "The build's tarball. Not needed once it is unpacked on this machine.")
   private Optional<String> from = Optional.empty();
+
+  @ArgGroup(exclusive = false)
+  private @Nullable LinkOptions link;
 
   @Option(
       names = "--wait",
@@ -127,7 +132,7 @@ public final class UpdateCommand implements Callable<Integer> {
       throw local(
           "only a requester can ask whether the ring can spare a node, and %s is missing: add one"
                   .formatted(folder.clientConfig())
-              + " for this machine (see upgrading.md); it needs no right to any key");
+              + " for this machine with 'countersign node new' and 'countersign admin add-requester', without --key");
     }
     return folder;
   }
@@ -196,8 +201,8 @@ public final class UpdateCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     if (!store.has(build.hash())) {
       String missing = "version %s is not on this machine: give its tarball with --from";
-      store.add(
-          build, BuildSource.of(from.orElseThrow(() -> local(missing.formatted(build.version())))));
+      String place = from.orElseThrow(() -> local(missing.formatted(build.version())));
+      store.add(build, link == null ? BuildSource.of(place) : link.source(place));
       Console.say("unpacked version " + build.version() + " in " + store.directory(build.hash()));
     }
     store.prepare(build.hash());

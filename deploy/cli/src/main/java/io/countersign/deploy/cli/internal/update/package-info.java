@@ -3,7 +3,8 @@
  *
  * <ul>
  *   <li>{@code UpdateCommand} has the options, and says beforehand what a restart costs.
- *   <li>{@code BuildSource} gets the tarball; {@code BuildStore} checks and unpacks it.
+ *   <li>{@code BuildSource} and {@code LinkOptions} get the tarball; {@code BuildStore} checks and
+ *       unpacks it.
  *   <li>{@code Rollout} restarts one node, and returns it to the former build if that fails.
  *   <li>{@code RingView} judges whether the ring can spare a node, and whether it is back.
  *   <li>{@code Turns} keeps machines from stopping nodes at the same moment.
