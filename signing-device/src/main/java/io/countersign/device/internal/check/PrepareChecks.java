@@ -3,15 +3,18 @@ package io.countersign.device.internal.check;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
+import io.countersign.protocol.evidence.internal.RunningBuild;
 import io.countersign.protocol.evidence.internal.SigningModes;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.policy.LimitRule;
@@ -111,8 +114,24 @@ public final class PrepareChecks {
     AdminDocument document =
         AdminDocument.read(checked.request().request(), content.toByteArray(), ring);
     document.further().forEach(this::requireShares);
-    requireAcknowledgedShares(AdminDocument.proposed(content.toByteArray(), ring));
+    Configuration next = AdminDocument.proposedConfiguration(content.toByteArray(), ring);
+    requireAcknowledgedShares(next.record());
+    requireOwnBuild(next.policy().software());
     return document.sequence();
+  }
+
+  /**
+   * Checks that a record leaves this device armed. The devices that sign a wrong build into the
+   * record can then also sign the record that corrects it.
+   */
+  private void requireOwnBuild(Software next) {
+    if (!next.equals(ring.software()) && next.excludes(RunningBuild.hash())) {
+      throw new RefusalException(
+          Code.NOT_READY,
+          "record:software",
+          "%s signs no record that omits the build it runs: run 'countersign node update' on its machine first, or add --keep %s"
+              .formatted(self.name(), RunningBuild.hash()));
+    }
   }
 
   /**

@@ -2,6 +2,8 @@ package io.countersign.deploy.cli.internal.software;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.internal.licence.Version;
 import java.util.List;
@@ -79,6 +81,24 @@ final class SoftwareChange {
               .formatted(String.join(", ", behind)));
     }
     return Software.of(current, List.of());
+  }
+
+  /**
+   * Refuses builds that too few of the admin key's devices run. The others would refuse to sign,
+   * and the votes of the rest would block other records until the request expires.
+   */
+  static void requireSigners(Ring ring, Software next, RunningBuilds running) {
+    List<String> devices =
+        ring.inForce(Role.DEVICE).stream()
+            .map(Ring.Party::name)
+            .filter(device -> ring.swa().indexOf(device).isPresent())
+            .toList();
+    List<String> lost = devices.stream().filter(one -> running.isExcluded(one, next)).toList();
+    if (devices.size() - lost.size() < ring.swa().record().threshold()) {
+      throw refused(
+          "it would disarm %s, and the ring could not sign another record. Run 'countersign node update' on their machines first"
+              .formatted(String.join(", ", lost)));
+    }
   }
 
   private static CommandFailure refused(String why) {

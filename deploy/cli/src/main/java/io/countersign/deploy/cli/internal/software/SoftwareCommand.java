@@ -131,6 +131,7 @@ public final class SoftwareCommand implements Callable<Integer> {
 
   private static int apply(RingUpdater updater, Software next, RunningBuilds running, String done)
       throws IOException, InterruptedException {
+    SoftwareChange.requireSigners(updater.ring(), next, running);
     List<String> atRisk =
         running.where(next::excludes).stream()
             .filter(
