@@ -99,7 +99,7 @@ public record BuildChoice(Path conf) {
       if (ring().software().build(hash).isEmpty()) {
         problem = "the node's configuration record does not name that build";
       } else {
-        Path build = store(conf.toRealPath().resolveSibling("../..")).resolve(hash);
+        Path build = directory(hash);
         if (hash(build).equals(hash)) {
           return Optional.of(build);
         }
@@ -112,6 +112,13 @@ public record BuildChoice(Path conf) {
         "%s is ignored, and the installed build runs: %s. Run 'countersign node update'"
             .formatted(file(), problem));
     return Optional.empty();
+  }
+
+  /**
+   * Returns where a build lies. A node can replace its node.conf by a link, so none is followed.
+   */
+  Path directory(String hash) throws IOException {
+    return store(conf.toAbsolutePath().resolveSibling("../..")).resolve(hash);
   }
 
   /** Returns the ring according to the node's own records. */
