@@ -132,11 +132,7 @@ public final class InstallCommand implements Callable<Integer> {
     try (Bundle bundle = Bundle.open(new DocumentSource(bundleFile).open())) {
       Instant now = Instant.now();
       Licence licence = Licences.verify(bundle.licence(), trust, serial, now);
-      Latest latest =
-          latestFile == null
-              ? null
-              : Licences.verifyLatest(
-                  Licences.read(DocumentSource.filePath(latestFile)), trust, now);
+      Latest latest = latestFile == null ? null : latest(latestFile, trust, now);
       Unpacker.Limits limits = Unpacker.Limits.forPackage(licence.size());
       if (maxUnpacked != null) {
         limits = new Unpacker.Limits(maxUnpacked.longValue() << 20, limits.entries());
@@ -146,6 +142,12 @@ public final class InstallCommand implements Callable<Integer> {
             directory, out -> bundle.copyPackage(licence, out), licence, latest, limits);
       }
     }
+  }
+
+  private static Latest latest(String file, Trust trust, Instant now) throws IOException {
+    String text = Licences.read(DocumentSource.filePath(file));
+    require(!text.isEmpty(), file + " is empty: get the latest statement again");
+    return Licences.verifyLatest(text, trust, now);
   }
 
   private Installation.Result goBack() throws IOException {

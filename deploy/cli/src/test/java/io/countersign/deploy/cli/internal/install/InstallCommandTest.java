@@ -111,6 +111,7 @@ class InstallCommandTest {
     refuses(REFUSED, "requires a latest statement", bundle("2"));
     refuses(REFUSED, "latest statement expired", bundle("1"), latest("1", -3, -1));
     refuses(REFUSED, "not the latest", bundle("1"), latest("2", -2, 1));
+    refuses(LOCAL, "is empty", bundle("2"), "--latest=" + Files.createFile(directory.resolve("e")));
     install(bundle("2"), latest("2", -2, 1));
     refuses(REFUSED, "older than the one", bundle("2"), latest("1", -3, 1));
 
