@@ -5,7 +5,10 @@ import io.countersign.coordinator.internal.status.Margin;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -66,6 +69,14 @@ record RingView(Ring ring, StatusView status, Set<String> coordinators) {
               .filter(agent -> List.of("down", "halted").contains(agent.state()))
               .map(agent -> "approver " + agent.name() + " is " + agent.state())
               .findFirst();
+      case HEARTBEAT -> {
+        Set<String> guarded = guardedBy(ring, node).keySet();
+        boolean heard =
+            guarded.isEmpty()
+                || status.devices().stream()
+                    .anyMatch(one -> guarded.contains(one.name()) && one.state().equals(UP));
+        yield heard ? Optional.empty() : Optional.of("none of the devices that it guards is armed");
+      }
       default ->
           devices(node)
               .filter(device -> !answers(device) || (armed && lacksShare(device)))
@@ -76,6 +87,23 @@ record RingView(Ring ring, StatusView status, Set<String> coordinators) {
                           : "device " + device.name() + " is " + device.state())
               .findFirst();
     };
+  }
+
+  /** Returns the time after which devices show that they no longer hear a node. */
+  static Duration silenceShowsAfter(Ring ring, Ring.Party node) {
+    return guardedBy(ring, node).values().stream().max(Duration::compareTo).orElse(Duration.ZERO);
+  }
+
+  /** Returns the devices that listen to a node's heartbeats, each with its disarm-after. */
+  private static Map<String, Duration> guardedBy(Ring ring, Ring.Party node) {
+    Map<String, Duration> devices = new HashMap<>();
+    for (Ring.Party device : ring.inForce(Role.DEVICE)) {
+      ring.guard(device.name())
+          .map(guard -> guard.heartbeat())
+          .filter(policy -> policy.sources().contains(node.name()))
+          .ifPresent(policy -> devices.put(device.name(), policy.disarmAfter()));
+    }
+    return devices;
   }
 
   private boolean lacksShare(StatusView.DeviceView device) {

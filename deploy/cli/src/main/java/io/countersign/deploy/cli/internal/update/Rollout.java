@@ -128,6 +128,11 @@ final class Rollout {
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     long since = start;
+    // A source that runs but is not heard would, in the end, make its devices erase their shares.
+    Duration proof =
+        onNew && !limits.force()
+            ? RingView.silenceShowsAfter(session.ring(), node.party())
+            : Duration.ZERO;
     Set<ProcessHandle> seen = new HashSet<>();
     Optional<String> why = Optional.of("no supervisor or systemd unit has started it");
     do {
@@ -140,7 +145,7 @@ final class Rollout {
         }
       } else if (seen.add(process.get())) {
         since = System.nanoTime();
-      } else if (hasPassed(since, STEADY)) {
+      } else if (hasPassed(since, STEADY.plus(proof))) {
         if (LocalNode.runs(process.get(), build) == onNew) {
           why = whyNotBack(node, armed, logged);
           if (why.isEmpty() && process.get().isAlive()) {
@@ -152,23 +157,26 @@ final class Rollout {
           return Optional.of("its supervisor or launcher started another build");
         }
       }
-    } while (!hasPassed(start, limits.start()));
+    } while (!hasPassed(start, limits.start().plus(proof)));
     return Optional.of(
         why.orElse("its process ended") + " after " + Durations.text(limits.start()));
   }
 
   private Optional<String> whyNotBack(LocalNode node, boolean armed, long logged)
       throws IOException, InterruptedException {
-    return switch (node.party().role()) {
-      // The status does not show these. A source and a service log their start.
-      case SATELLITE -> Optional.empty();
-      case HEARTBEAT, SERVICE ->
-          node.logBytes() > logged ? Optional.empty() : Optional.of("it has not logged its start");
-      default ->
-          look(node)
-              .map(view -> view.whyNotBack(node.party(), armed))
-              .orElse(Optional.of("no coordinator serves"));
-    };
+    // The status shows no satellite, source or service. The last two log their start.
+    Role role = node.party().role();
+    if ((role == Role.HEARTBEAT || role == Role.SERVICE) && node.logBytes() <= logged) {
+      return Optional.of("it has not logged its start");
+    }
+    if (role == Role.SATELLITE
+        || role == Role.SERVICE
+        || (role == Role.HEARTBEAT && limits.force())) {
+      return Optional.empty();
+    }
+    return look(node)
+        .map(view -> view.whyNotBack(node.party(), armed))
+        .orElse(Optional.of("no coordinator serves"));
   }
 
   /** Asks the ring. Returns empty if no coordinator serves. */
