@@ -15,6 +15,7 @@ import io.countersign.protocol.internal.licence.Bundle;
 import io.countersign.protocol.internal.licence.Licence;
 import io.countersign.protocol.internal.licence.Trust;
 import io.countersign.protocol.internal.link.LinkException;
+import io.countersign.protocol.internal.link.Suite;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -137,6 +138,13 @@ public final class FetchCommand implements Callable<Integer> {
         "--delivery takes neither --suite nor --ticket");
     require(into == null || output == null, "give only one of --into and --output");
     require((key == null) == (certificate == null), "give --key and --cert together");
+    if (into != null
+        && Files.exists(into.resolve("current"))
+        && Suite.byId(suite).filter(Suite::anonymous).isPresent()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "an anonymous suite never updates an installation: give --key, --cert and another suite");
+    }
     Fetched fetched =
         withGrant(
             (grant, stages) -> into == null ? write(grant, stages) : install(grant, into, stages));

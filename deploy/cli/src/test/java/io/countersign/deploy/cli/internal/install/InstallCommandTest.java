@@ -7,6 +7,7 @@ import static io.countersign.deploy.cli.ExitCode.REFUSED;
 import static io.countersign.deploy.cli.internal.install.Archives.file;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.countersign.deploy.cli.CountersignCommand;
@@ -74,6 +75,21 @@ class InstallCommandTest {
 
     install(bundle("1.11"));
     assertVersions("1.11", "1.9");
+  }
+
+  @Test
+  void anAnonymousSuiteUpdatesNoInstallation() throws Exception {
+    install(bundle("1"));
+    FetchCommand fetch =
+        CommandLine.populateCommand(
+            new FetchCommand(),
+            "pump",
+            "--from=unused",
+            "--suite=anonymous-rsa",
+            "--trust=" + directory.resolve("trust"),
+            "--into=" + into);
+
+    assertThatThrownBy(fetch::call).hasMessageContaining("never updates");
   }
 
   @Test
