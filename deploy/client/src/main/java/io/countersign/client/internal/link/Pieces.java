@@ -25,8 +25,14 @@ public final class Pieces {
   /** The base64url of <code>{"alg":"dir","enc":"A256GCM"}</code>. */
   private static final byte[] HEADER = "eyJhbGciOiJkaXIiLCJlbmMiOiJBMjU2R0NNIn0".getBytes(US_ASCII);
 
+  /** Smaller packages are not worth a warm-up, which takes as long as this many slow pieces. */
+  private static final int COLD_PIECES = 8;
+
+  private static final int WARM_UP_CALLS = 20_000;
+
   private final SecretKeySpec key;
   private final Cipher cipher;
+  private long calls;
 
   public Pieces(byte[] key) {
     this.key = new SecretKeySpec(key, "AES");
@@ -91,6 +97,9 @@ public final class Pieces {
   private int run(int mode, long number, byte[] in, int size, byte[] out) {
     byte[] iv = String.format(Locale.ROOT, "%012d", number).getBytes(US_ASCII);
     try {
+      if (++calls == COLD_PIECES) {
+        warmUp();
+      }
       cipher.init(mode, key, new GCMParameterSpec(TAG * Byte.SIZE, iv));
       cipher.updateAAD(HEADER);
       return cipher.doFinal(in, 0, size, out);
@@ -101,6 +110,23 @@ public final class Pieces {
               .formatted(number));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-GCM failed", e);
+    }
+  }
+
+  /**
+   * Java uses the processor's AES instructions only in methods that were called thousands of times.
+   * Large pieces alone never get there, and stay 50 times slower.
+   */
+  private void warmUp() throws GeneralSecurityException {
+    SecretKeySpec none = new SecretKeySpec(new byte[32], "AES");
+    ByteBuffer iv = ByteBuffer.allocate(12);
+    byte[] block = new byte[64];
+    for (int i = 0; i < WARM_UP_CALLS; i++) {
+      GCMParameterSpec spec = new GCMParameterSpec(TAG * Byte.SIZE, iv.putInt(0, i).array());
+      cipher.init(Cipher.ENCRYPT_MODE, none, spec);
+      byte[] sealed = cipher.doFinal(block);
+      cipher.init(Cipher.DECRYPT_MODE, none, spec);
+      block = cipher.doFinal(sealed);
     }
   }
 }
