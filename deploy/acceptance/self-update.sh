@@ -27,7 +27,7 @@ load() {
     n=$((n + 1))
     echo "request $n" >"$work/load/$n"
     result=lost
-    if "$countersign" sign "$work/load/$n" --wait 120 >"$work/load/$n.out" 2>&1 &&
+    if "$countersign" sign "$work/load/$n" --wait 5m >"$work/load/$n.out" 2>&1 &&
       openssl dgst -sha256 -verify "$work/main.pem" -signature "$work/load/$n.sig" "$work/load/$n" >>"$work/load/$n.out" 2>&1; then
       result=ok
     fi
@@ -101,7 +101,7 @@ logged 5 needed node update --wait 1s --from "$work/broken.tar.gz"
 says needed 'the ring cannot spare amber'
 say "with one device disarmed, no other is restarted"
 sleep 12
-is cobalt no-shares >/dev/null || fail "cobalt is no longer running and disarmed"
+is cobalt no-shares >/dev/null 2>&1 || fail "cobalt is no longer running and disarmed"
 [ "$(count cobalt 'is armed')" -eq "$armed" ] || fail "a build that the record does not name armed"
 
 # As under systemd: the installed launcher follows the node's choice.

@@ -26,6 +26,9 @@ public final class RequestPoller<V> {
   /** Long enough for a coordinator to restart. */
   private static final Duration SUBMIT_TIMEOUT = Duration.ofSeconds(15);
 
+  /** On a busy machine a restart takes longer, so a long wait extends the timeout up to this. */
+  private static final Duration LONGEST_SUBMIT = Duration.ofMinutes(2);
+
   private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
@@ -57,11 +60,19 @@ public final class RequestPoller<V> {
   public V run(SignedRequest request, Optional<Octets> document, Duration wait)
       throws InterruptedException {
     Instant deadline = clock.instant().plus(wait);
-    Instant submitDeadline = clock.instant().plus(min(SUBMIT_TIMEOUT, wait));
+    Instant submitDeadline = clock.instant().plus(submitTimeout(wait));
     Octets content =
         request.request().form().equals(SigningRequest.FORM_CONTENT) ? document.orElse(null) : null;
     Duration firstWait = wait.compareTo(FIRST_WAIT) < 0 ? Duration.ZERO : FIRST_WAIT;
     return await(submit(request.jws().text(), content, firstWait, submitDeadline), deadline);
+  }
+
+  /** Returns how long to try to submit: 15 seconds or a quarter of the wait, whichever is more. */
+  private static Duration submitTimeout(Duration wait) {
+    Duration quarter = wait.dividedBy(4);
+    return quarter.compareTo(SUBMIT_TIMEOUT) > 0
+        ? min(quarter, LONGEST_SUBMIT)
+        : min(SUBMIT_TIMEOUT, wait);
   }
 
   /** Follows an accepted request, and returns its last known status. */
