@@ -25,10 +25,8 @@ public final class Pieces {
   /** The base64url of <code>{"alg":"dir","enc":"A256GCM"}</code>. */
   private static final byte[] HEADER = "eyJhbGciOiJkaXIiLCJlbmMiOiJBMjU2R0NNIn0".getBytes(US_ASCII);
 
-  /** Smaller packages are not worth a warm-up, which takes as long as this many slow pieces. */
-  private static final int COLD_PIECES = 8;
-
-  private static final int WARM_UP_CALLS = 20_000;
+  private static final int WARM_UP_ROUNDS = 40;
+  private static final int WARM_UP_CALLS = 1000;
 
   private final SecretKeySpec key;
   private final Cipher cipher;
@@ -97,7 +95,7 @@ public final class Pieces {
   private int run(int mode, long number, byte[] in, int size, byte[] out) {
     byte[] iv = String.format(Locale.ROOT, "%012d", number).getBytes(US_ASCII);
     try {
-      if (++calls == COLD_PIECES) {
+      if (size >= CLEAR && calls++ < WARM_UP_ROUNDS) {
         warmUp();
       }
       cipher.init(mode, key, new GCMParameterSpec(TAG * Byte.SIZE, iv));
@@ -115,18 +113,22 @@ public final class Pieces {
 
   /**
    * Java uses the processor's AES instructions only in methods that were called thousands of times.
-   * Large pieces alone never get there, and stay 50 times slower.
+   * Large pieces alone never get there, and stay 50 times slower. Small calls alone are compiled
+   * for their own size, and that code is dropped at the next piece. So the two take turns.
    */
   private void warmUp() throws GeneralSecurityException {
     SecretKeySpec none = new SecretKeySpec(new byte[32], "AES");
     ByteBuffer iv = ByteBuffer.allocate(12);
     byte[] block = new byte[64];
+    byte[] sealed = new byte[block.length + TAG];
     for (int i = 0; i < WARM_UP_CALLS; i++) {
       GCMParameterSpec spec = new GCMParameterSpec(TAG * Byte.SIZE, iv.putInt(0, i).array());
       cipher.init(Cipher.ENCRYPT_MODE, none, spec);
-      byte[] sealed = cipher.doFinal(block);
+      cipher.updateAAD(HEADER);
+      int size = cipher.doFinal(block, 0, block.length, sealed);
       cipher.init(Cipher.DECRYPT_MODE, none, spec);
-      block = cipher.doFinal(sealed);
+      cipher.updateAAD(HEADER);
+      cipher.doFinal(sealed, 0, size, block);
     }
   }
 }
