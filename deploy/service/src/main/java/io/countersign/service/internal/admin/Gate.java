@@ -71,14 +71,26 @@ final class Gate {
     return WebRoute.post(Calls.PREFIX + act.label(), MAX_BYTES, call -> admit(act, handler, call));
   }
 
-  /** Returns a route that needs no role. Its handler checks the caller's rights. */
-  <T> WebRoute post(String op, Class<T> type, BiFunction<Caller, T, Object> handler) {
+  /** Returns a route for the publishers of any product. Its handler checks the product. */
+  <T> WebRoute publishers(String op, Class<T> type, BiFunction<Caller, T, Object> handler) {
     return WebRoute.post(
         Calls.PREFIX + op,
         MAX_BYTES,
         call -> {
           Caller caller = identified(op, call, () -> caller(call));
-          return audited(caller, op, call, () -> handler.apply(caller, body(call, type)));
+          return audited(
+              caller,
+              op,
+              call,
+              () -> {
+                if (life.policy().products().stream()
+                    .noneMatch(one -> one.publishers().contains(caller))) {
+                  throw ServiceException.denied(
+                      caller.name()
+                          + " is no publisher: add it to 'publishers' of a product in the policy");
+                }
+                return handler.apply(caller, body(call, type));
+              });
         });
   }
 

@@ -52,18 +52,13 @@ public final class ReleaseActs {
 
   List<WebRoute> routes(Gate gate) {
     return List.of(
-        gate.post("link-keys", Map.class, (by, nothing) -> keys(by)),
-        gate.post("prepare", Release.class, this::prepare),
-        gate.post("publish", Release.class, this::publish),
-        gate.post("deliver", Recipient.class, this::deliver));
+        gate.publishers("link-keys", Map.class, (by, nothing) -> keys(by)),
+        gate.publishers("prepare", Release.class, this::prepare),
+        gate.publishers("publish", Release.class, this::publish),
+        gate.publishers("deliver", Recipient.class, this::deliver));
   }
 
   private PublicKeys keys(Caller by) {
-    if (life.policy().rolesOf(by).isEmpty()
-        && life.policy().products().stream().noneMatch(one -> one.publishers().contains(by))) {
-      throw ServiceException.denied(
-          by.name() + " needs a role, or a place in a product's 'publishers' in the policy");
-    }
     return life.withKeys(
         unsealed -> {
           Storage rows = unsealed.keys().rows(Catalogue.OWNER);
