@@ -103,7 +103,9 @@ final class Rollout {
         return view;
       }
       String why = mayStop ? "it is not this machine's turn" : need.orElseThrow();
-      if (!mayStop && hasPassed(start, limits.spare())) {
+      if (mayStop) {
+        start = System.nanoTime(); // Waiting for a turn does not count.
+      } else if (hasPassed(start, limits.spare())) {
         throw new CommandFailure(
             ExitCode.CANNOT_SUCCEED,
             ("the ring cannot spare %s: %s. Bring the other nodes up and run this again, or"
