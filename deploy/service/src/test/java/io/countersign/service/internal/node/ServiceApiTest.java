@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.link.Terminal;
 import io.countersign.client.service.Operation;
 import io.countersign.client.service.Sentence;
 import io.countersign.client.service.ServiceClient;
@@ -253,13 +254,26 @@ class ServiceApiTest {
   void everyDescribedRouteExists() throws Exception {
     JsonNode paths = json(send(to("/v1/openapi.json"))).path("paths");
     assertThat(paths).hasSizeGreaterThan(5);
+    assertThat(paths.at("/~1v1~1link~1{product}~1{suite}/post/parameters/1/schema/enum"))
+        .map(JsonNode::asText)
+        .containsExactlyInAnyOrderElementsOf(Terminal.SUITES);
+    Map<String, String> refusals =
+        Map.of("/v1/link/{product}/{suite}", "no product", "/v1/mirror/{file}", "does not hold");
     for (var path : paths.properties()) {
+      if (path.getKey().startsWith("/v1/admin/")) {
+        continue; // This server has no admin routes.
+      }
       String method = path.getValue().has("post") ? "POST" : "GET";
       HttpRequest.Builder request =
-          to(path.getKey().replace("{id}", "0"))
+          to(path.getKey().replaceAll("\\{\\w+}", "0"))
               .setHeader("Authorization", "none")
               .method(method, HttpRequest.BodyPublishers.noBody());
-      assertThat(send(request).statusCode()).as(path.getKey()).isIn(200, 401);
+      HttpResponse<byte[]> answer = send(request);
+      if (refusals.containsKey(path.getKey())) {
+        assertThat(field(answer, "detail")).contains(refusals.get(path.getKey()));
+      } else {
+        assertThat(answer.statusCode()).as(path.getKey()).isIn(200, 401);
+      }
     }
   }
 }
