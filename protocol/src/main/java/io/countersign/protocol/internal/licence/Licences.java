@@ -121,12 +121,16 @@ public final class Licences {
       int most = 4 * Statement.MAX_CHARS;
       byte[] bytes = in.readNBytes(most);
       Fields.require(bytes.length < most, "the file is too large for a licence or a statement");
-      return text(bytes);
+      String text = text(bytes);
+      if (text.isEmpty()) {
+        throw new IOException(file + " is empty: get the signed statement again");
+      }
+      return text;
     }
   }
 
   /** Decodes UTF-8 or UTF-16, without a byte order mark and surrounding white space. */
-  static String text(byte[] bytes) {
+  public static String text(byte[] bytes) {
     boolean wide = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe;
     return new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
         .replace("\ufeff", "")

@@ -145,9 +145,7 @@ public final class InstallCommand implements Callable<Integer> {
   }
 
   private static Latest latest(String file, Trust trust, Instant now) throws IOException {
-    String text = Licences.read(DocumentSource.filePath(file));
-    require(!text.isEmpty(), file + " is empty: get the latest statement again");
-    return Licences.verifyLatest(text, trust, now);
+    return Licences.verifyLatest(Licences.read(DocumentSource.filePath(file)), trust, now);
   }
 
   private Installation.Result goBack() throws IOException {

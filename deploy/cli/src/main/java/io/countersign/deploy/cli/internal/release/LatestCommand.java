@@ -94,10 +94,9 @@ final class LatestCommand implements Callable<Integer> {
     }
   }
 
-  private static boolean supersedes(Latest latest, Octets content) {
+  static boolean supersedes(Latest latest, Octets content) {
     try {
-      String text = new String(content.toByteArray(), StandardCharsets.ISO_8859_1);
-      return Statement.unverified(text.strip()) instanceof Latest former
+      return Statement.unverified(Licences.text(content.toByteArray())) instanceof Latest former
           && former.product().equals(latest.product())
           && !latest.version().isOlderThan(former.version());
     } catch (EvidenceException other) {

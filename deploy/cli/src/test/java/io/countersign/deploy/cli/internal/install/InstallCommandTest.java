@@ -5,6 +5,7 @@ import static io.countersign.deploy.cli.ExitCode.INTEGRITY;
 import static io.countersign.deploy.cli.ExitCode.LOCAL;
 import static io.countersign.deploy.cli.ExitCode.REFUSED;
 import static io.countersign.deploy.cli.internal.install.Archives.file;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -133,6 +134,15 @@ class InstallCommandTest {
 
     install("--back");
     refuses(REFUSED, "requires a latest statement", bundle("3"));
+  }
+
+  @Test
+  void aLatestStatementMayBeSavedByAnEditor() throws Exception {
+    String text = sign(Latest.of(licence("pump", "2", content("2"), 1, ""), day(-1), day(1)));
+    Path file = directory.resolve("pump.latest");
+    install(bundle("2"), "--latest=" + Files.writeString(file, "\ufeff" + text + " \r\n"));
+    install(bundle("2"), "--latest=" + Files.writeString(file, text + "\r\n", UTF_16));
+    refuses(LOCAL, "is empty", bundle("2"), "--latest=" + Files.writeString(file, "\ufeff\r\n"));
   }
 
   @Test
