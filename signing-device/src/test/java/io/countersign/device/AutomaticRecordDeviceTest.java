@@ -109,7 +109,7 @@ class AutomaticRecordDeviceTest {
         List.of(
             RingChange.of(ring).revoke("device-5"),
             RingChange.of(ring).cancelReshare(TestRing.MAIN))) {
-      byte[] record = TestPeople.draft(ring, change).octets();
+      byte[] record = TestPeople.draft(ring, change, Bench.NOW).octets();
       assertThat(refusal(resharing.request(ring, record, Bench.NOW), record))
           .isEqualTo(AutomaticRecord.CHECK);
       assertThat(refusal(resharing.request(ring, record, Bench.NOW), null))

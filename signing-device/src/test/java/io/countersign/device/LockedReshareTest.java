@@ -57,7 +57,8 @@ class LockedReshareTest {
     reshareWithoutDevice5();
     assertThat(device.files()).filteredOn(name -> name.startsWith(SWA)).containsExactly("swa.lock");
     assertThat(device.state().state()).isEqualTo(LockState.HELD);
-    Jws.Unsigned other = TestPeople.draft(ring, RingChange.of(ring).revoke(TestRing.VISITOR));
+    Jws.Unsigned other =
+        TestPeople.draft(ring, RingChange.of(ring).revoke(TestRing.VISITOR), Bench.NOW);
     SignedRequest request = Bench.TEST_RING.adminRequest(other.octets(), Bench.NOW);
     assertRefused(sign(request, other, device.approvals(request, "ada", "bo")), "unlock:answers");
     Ring later = ring.snapshot();

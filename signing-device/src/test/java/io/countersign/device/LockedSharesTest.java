@@ -277,7 +277,8 @@ class LockedSharesTest {
     RingChange change =
         device.people.add(RingChange.of(device.ring).revoke("cy"), "dee", LockedDevice.DEVICES);
     SignedRequest request =
-        Bench.TEST_RING.adminRequest(TestPeople.draft(device.ring, change).octets(), Bench.NOW);
+        Bench.TEST_RING.adminRequest(
+            TestPeople.draft(device.ring, change, Bench.NOW).octets(), Bench.NOW);
     device.answered(request, "ada", "bo");
     device.ask(new DeviceProtocol.Relock(request.id()), Unlocking.class);
 
@@ -295,7 +296,8 @@ class LockedSharesTest {
   @Test
   void signingAnOrderHoldsTheAdminKeyOpenUntilItsCommit() throws IOException {
     LockedDevice device = new LockedDevice(folder, SWA, REQUEST);
-    Jws.Unsigned ordering = TestPeople.draft(device.ring, RingChange.of(device.ring).refresh(MAIN));
+    Jws.Unsigned ordering =
+        TestPeople.draft(device.ring, RingChange.of(device.ring).refresh(MAIN), Bench.NOW);
     SignedRequest request = Bench.TEST_RING.adminRequest(ordering.octets(), Bench.NOW);
     device.answered(request, "ada", "bo");
     assertThat(sign(device, request, ordering, device.approvals(request, "ada", "bo")))
@@ -306,7 +308,8 @@ class LockedSharesTest {
     assertThat(device.state().state()).isEqualTo(LockState.HELD);
 
     Jws.Unsigned other =
-        TestPeople.draft(device.ring, RingChange.of(device.ring).revoke(TestRing.VISITOR));
+        TestPeople.draft(
+            device.ring, RingChange.of(device.ring).revoke(TestRing.VISITOR), Bench.NOW);
     SignedRequest another = Bench.TEST_RING.adminRequest(other.octets(), Bench.NOW);
     assertThat(
             ((Refused) sign(device, another, other, device.approvals(another, "ada", "bo")))

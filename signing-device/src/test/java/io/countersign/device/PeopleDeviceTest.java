@@ -263,8 +263,8 @@ class PeopleDeviceTest {
         RingChange.of(ring)
             .put(new RingRecord.AgentEntry("dee", home, "", card, end, false, staff.keys()))
             .policy(policy -> policy.with(new AccessPolicy.Person("dee", "", "staff", enrolment)));
-    byte[] local = TestPeople.draft(ring, hire).octets();
-    byte[] wider = TestPeople.draft(ring, RingChange.of(ring).revoke("cy")).octets();
+    byte[] local = TestPeople.draft(ring, hire, Bench.NOW).octets();
+    byte[] wider = TestPeople.draft(ring, RingChange.of(ring).revoke("cy"), Bench.NOW).octets();
     String name = LocalChange.requestName(ring.sequence() + 1, "staff");
 
     refused(forAdminKey("admin", name, wider, home), "ring-record:change");

@@ -73,8 +73,12 @@ public final class TestPeople {
 
   /** Returns the unsigned record for a change that fits in one. */
   public static Jws.Unsigned draft(Ring ring, RingChange change) {
-    return RecordDraft.of(ring, change.configuration(Instant.now()), 1, Wire.MAX_CONTENT)
-        .unsigned();
+    return draft(ring, change, Instant.now());
+  }
+
+  /** Dates the record, for a test whose node has a fixed clock. */
+  public static Jws.Unsigned draft(Ring ring, RingChange change, Instant now) {
+    return RecordDraft.of(ring, change.configuration(now), 1, Wire.MAX_CONTENT).unsigned();
   }
 
   /** Returns a document signed by the admin key, whatever it contains. */
