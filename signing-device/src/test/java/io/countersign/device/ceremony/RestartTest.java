@@ -6,6 +6,7 @@ import io.countersign.protocol.ceremony.Kind;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Role;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -26,7 +27,9 @@ class RestartTest {
   @Test
   void finishesThoughEverybodyDiesAfterEachOfHisDurableSteps() {
     Simulation run = new Simulation(Fixture.everyRole(), folder, 2);
-    assertThat(run.plan.seats().stream().map(Plan.Seat::kind)).contains(Role.values());
+    // A service takes no part in a ceremony: a later record adds it.
+    assertThat(run.plan.seats().stream().map(Plan.Seat::kind))
+        .containsAll(EnumSet.complementOf(EnumSet.of(Role.SERVICE)));
     Map<String, Set<Integer>> deaths = new TreeMap<>();
     run.dies = (party, step) -> deaths.computeIfAbsent(party, any -> new TreeSet<>()).add(step);
 
