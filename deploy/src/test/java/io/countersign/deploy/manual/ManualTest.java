@@ -160,7 +160,10 @@ class ManualTest {
           public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
             boolean skipped =
                 !directory.equals(ROOT)
-                    && directory.getFileName().toString().matches("target|released|\\.(?!ci$).*");
+                    && directory
+                        .getFileName()
+                        .toString()
+                        .matches("target|node_modules|released|\\.(?!ci$).*");
             return skipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
           }
 
