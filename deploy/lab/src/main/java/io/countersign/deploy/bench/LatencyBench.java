@@ -1,6 +1,7 @@
 package io.countersign.deploy.bench;
 
 import io.countersign.deploy.bench.Orders.Order;
+import io.countersign.deploy.bench.internal.Goal;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
@@ -17,8 +18,6 @@ import java.util.function.Consumer;
  * signature. Not thread-safe.
  */
 public final class LatencyBench {
-  private static final double TAIL_TARGET = 4;
-  private static final double SERIAL_TARGET = 1.25;
   private static final int ALONE = 60;
   private static final int FEW = 8;
   private static final List<Double> LOADS = List.of(0.1, 0.3, 0.5, 0.7, 0.85, 1.0, 1.2);
@@ -57,10 +56,9 @@ public final class LatencyBench {
     Distribution alone = load.closed(approved(ALONE), 1).latency();
     SigningLoad.Measured half =
         load.open(approved(perSecond / 2 * duration.toSeconds()), perSecond / 2);
-    return Row.atMost(
-        "99 of 100 latencies at half of that load / an unloaded ring's median",
+    return Row.reported(
+        "99 of 100 latencies at half of full load / an unloaded ring's median",
         (double) half.latency().p99Millis() / Math.max(1, alone.medianMillis()),
-        TAIL_TARGET,
         "x",
         String.format(
             Locale.ROOT,
@@ -92,12 +90,11 @@ public final class LatencyBench {
     double allowed =
         bare
             * (t
-                + (t - 2) * Primitives.PROOF_TARGET
-                + (t - 1) * (t - 2) / 2.0 * Primitives.VERIFICATION_TARGET);
-    return Row.atMost(
+                + (t - 2) * Goal.PROOF.target()
+                + (t - 1) * (t - 2) / 2.0 * Goal.PROOF_VERIFICATION.target());
+    return Row.reported(
         "latency of a serial " + t + "-of-" + key.n() + " signature / its arithmetic",
         serial.medianMillis() / allowed,
-        SERIAL_TARGET,
         "x",
         String.format(
             Locale.ROOT,

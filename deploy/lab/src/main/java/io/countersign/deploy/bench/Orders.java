@@ -89,27 +89,31 @@ public final class Orders implements AutoCloseable {
         : Stream.empty();
   }
 
-  /** Creates requests without approvals, so that the ring has to ask its agents. */
-  List<Order> plain(SigningMode mode, int count) throws IOException {
-    List<Order> orders = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      byte[] content = new byte[DOCUMENT_BYTES];
-      random.nextBytes(content);
-      content[0] = '.'; // Keeps the content from looking like DER or a JWS, which this key refuses.
+  /** Returns a new small document. */
+  byte[] content() {
+    byte[] content = new byte[DOCUMENT_BYTES];
+    random.nextBytes(content);
+    content[0] = '.'; // Keeps the content from looking like DER or a JWS, which this key refuses.
+    return content;
+  }
 
-      Document document =
-          Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
-      SignedRequest request =
-          requests.fresh(
-              new Requests.Wish(document, "bench", key, ALGORITHM, mode.label(), VALIDITY));
-      orders.add(new Order(request, Octets.of(content), List.of()));
-    }
-    return orders;
+  /** Creates a request without approvals, so that the ring has to ask its agents. Thread-safe. */
+  Order plain(SigningMode mode) throws IOException {
+    byte[] content = content();
+    Document document =
+        Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
+    SignedRequest request =
+        requests.fresh(
+            new Requests.Wish(document, "bench", key, ALGORITHM, mode.label(), VALIDITY));
+    return new Order(request, Octets.of(content), List.of());
   }
 
   /** Creates requests approved by the quorums of t devices, rotating through all devices. */
   List<Order> approved(SigningMode mode, int count) throws IOException {
-    List<Order> plain = plain(mode, count);
+    List<Order> plain = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      plain.add(plain(mode));
+    }
     return IntStream.range(0, count)
         .parallel()
         .mapToObj(turn -> approved(plain.get(turn), turn))
@@ -129,14 +133,14 @@ public final class Orders implements AutoCloseable {
     return new Order(request, order.content(), approvals);
   }
 
-  /** Returns true if the signature is valid for the order's content. */
-  boolean verifies(Order order, Octets signature) {
+  /** Returns true if the signature is valid for the content. */
+  boolean verifies(Octets content, Octets signature) {
     return SignatureVerifier.verify(
         Engines.best().publicPower(),
         key.modulus(),
         key.publicExponent(),
         ALGORITHM,
-        order.content().sha256(),
+        content.sha256(),
         signature);
   }
 

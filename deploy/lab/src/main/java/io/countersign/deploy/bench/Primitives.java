@@ -1,5 +1,6 @@
 package io.countersign.deploy.bench;
 
+import io.countersign.deploy.bench.internal.Goal;
 import io.countersign.protocol.engine.Yardstick;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import io.countersign.protocol.thresholdrsa.ShareSteps;
@@ -16,10 +17,6 @@ import java.util.Locale;
  * time.
  */
 public final class Primitives {
-  private static final double PARTIAL_TARGET = 1.05;
-  static final double PROOF_TARGET = 1.3;
-  static final double VERIFICATION_TARGET = 1.7;
-
   private static final int WARM_UP_BITS = 512;
   private static final int WARM_UP_ROUNDS = 3_000;
 
@@ -101,26 +98,29 @@ public final class Primitives {
     double bare = costs.bare();
     String of = ", RSA-" + bits;
     return List.of(
-        row("partial signature" + of, costs.partial(), bare, PARTIAL_TARGET, ""),
+        row("partial signature" + of, costs.partial(), bare, Goal.PARTIAL, ""),
         row(
             "proof" + of,
             costs.proof(),
             bare,
-            PROOF_TARGET,
+            Goal.PROOF,
             String.format(
                 Locale.ROOT,
                 "; precomputing its nonce takes %.2f while the device is idle; the device verifies"
                     + " the proof before sending it",
                 costs.prepare() / bare)),
-        row("verification of a proof" + of, costs.verification(), bare, VERIFICATION_TARGET, ""));
+        row(
+            "verification of a proof" + of,
+            costs.verification(),
+            bare,
+            Goal.PROOF_VERIFICATION,
+            ""));
   }
 
-  private Row row(String name, double spent, double bare, double target, String more) {
-    return Row.atMost(
+  private Row row(String name, double spent, double bare, Goal goal, String more) {
+    return goal.row(
         name + " / bare exponentiation",
         spent / bare,
-        target,
-        "x",
         String.format(
             Locale.ROOT, "%.2f ms, bare %.2f ms, %s%s", spent, bare, engine.name(), more));
   }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.bench;
 
+import io.countersign.deploy.bench.internal.Goal;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
@@ -38,7 +39,6 @@ public final class RefreshCost {
   /** The length of the modulus. */
   public static final int BITS = 3072;
 
-  private static final double TARGET = 1.15;
   private static final Threshold THRESHOLD = new Threshold(3, 5);
   private static final List<Integer> SOURCES = List.of(1, 2, 3);
   private static final int DEVICE = 1;
@@ -90,11 +90,9 @@ public final class RefreshCost {
       leastBefore = Math.min(leastBefore, milliseconds(before));
       leastAfter = Math.min(leastAfter, milliseconds(after));
     }
-    return Row.atMost(
+    return Goal.REFRESHED_PARTIAL.row(
         "partial signature after a refresh, " + THRESHOLD + " RSA-" + BITS + " / one before",
         leastAfter / leastBefore,
-        TARGET,
-        "x",
         String.format(
             Locale.ROOT,
             "%.2f ms, before %.2f ms, %s; shares of %d bits",

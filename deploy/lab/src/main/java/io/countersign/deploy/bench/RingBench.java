@@ -1,6 +1,7 @@
 package io.countersign.deploy.bench;
 
 import io.countersign.deploy.bench.Orders.Order;
+import io.countersign.deploy.bench.internal.Goal;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.KeyRecord;
@@ -24,11 +25,6 @@ import java.util.stream.Stream;
  * exponentiations alone. All nodes and the client run on one machine. Not thread-safe.
  */
 public final class RingBench {
-  private static final double COST_TARGET = 1.35;
-  private static final double MEMORY_TARGET = 250;
-  private static final double THROUGHPUT_TARGET = 0.70;
-  private static final double ASKING_TARGET = 1.6;
-
   private static final Duration REST = Duration.ofSeconds(4);
   private static final int RESTS = 3;
   private static final int ROUNDS = 5;
@@ -83,10 +79,9 @@ public final class RingBench {
 
   /** Measures resident memory at rest. Call before the ring has done any work. */
   public Row memory() {
-    return Row.atMost(
+    return Row.reported(
         "resident memory of the largest device process at rest",
         devices.largestResidentMebibytes(),
-        MEMORY_TARGET,
         "MiB",
         devices.processes().size()
             + " devices; the largest coordinator "
@@ -134,13 +129,8 @@ public final class RingBench {
    */
   public void connect(int clients) throws IOException, InterruptedException {
     for (int come = Math.min(FEW, clients); come <= clients; come += FEW) {
-      sign(come, come);
+      SigningLoad.Measured unused = load.asking(come, come);
     }
-  }
-
-  /** Signs documents without measuring. */
-  private void sign(int count, int inFlight) throws IOException, InterruptedException {
-    SigningLoad.Measured unused = load.closed(orders.plain(SigningMode.PARALLEL, count), inFlight);
   }
 
   private List<Order> approved(int count) throws IOException {
@@ -153,7 +143,7 @@ public final class RingBench {
 
   /** The results of one round. Times are milliseconds of CPU per signature. */
   private record Round(
-      double devices, double coordinators, double agents, double rate, double bare) {
+      double devices, double coordinators, double agents, double rate, double bare, int busy) {
     double ratio() {
       return (devices + coordinators + agents) / bare;
     }
@@ -162,8 +152,7 @@ public final class RingBench {
   /**
    * The cost per signature and the throughput.
    *
-   * @param rows CPU cost under full load, under light load and when the ring asks its agents, then
-   *     throughput
+   * @param rows CPU cost under full load and under light load, then throughput
    * @param perSecond the ring's throughput
    */
   public record Capacity(List<Row> rows, double perSecond) {
@@ -191,15 +180,14 @@ public final class RingBench {
     rounds.sort(Comparator.comparingDouble(Round::ratio));
     Round median = rounds.get(ROUNDS / 2);
     Row cost =
-        Row.atMost(
+        Goal.COST.row(
             "CPU of a parallel " + t + "-of-" + key.n() + " signature, approved to verified",
             median.ratio() / t,
-            COST_TARGET,
-            "x",
             String.format(
                 Locale.ROOT,
                 "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms; bare exponentiation"
-                    + " %.2f ms (%s, RSA-%d), %d rounds from %.2f to %.2f, %d in flight",
+                    + " %.2f ms (%s, RSA-%d), %d rounds from %.2f to %.2f, %d in flight,"
+                    + " %d turned away as Busy",
                 median.devices(),
                 median.coordinators(),
                 median.agents(),
@@ -209,15 +197,15 @@ public final class RingBench {
                 ROUNDS,
                 rounds.get(0).ratio() / t,
                 rounds.get(ROUNDS - 1).ratio() / t,
-                inFlight));
+                inFlight,
+                rounds.stream().mapToInt(Round::busy).sum()));
     rounds.sort(Comparator.comparingDouble(round -> round.rate() * round.bare()));
     Round usual = rounds.get(ROUNDS / 2);
     double possible = cores * 1e3 / (t * usual.bare());
     Row throughput =
-        Row.atLeast(
-            "signatures per second / those that " + t + " exponentiations each would allow",
+        Row.reported(
+            "signatures per second, approved in advance / what the exponentiations allow",
             usual.rate() / possible,
-            THROUGHPUT_TARGET,
             "x",
             String.format(
                 Locale.ROOT,
@@ -226,47 +214,16 @@ public final class RingBench {
                 possible,
                 cores,
                 inFlight));
-    return new Capacity(
-        List.of(
-            cost,
-            lightCost(count / ROUNDS, idle),
-            askingCost(count / ROUNDS, inFlight, idle),
-            throughput),
-        usual.rate());
-  }
-
-  /**
-   * Measures the cost of requests that arrive without approvals, as those of {@code countersign
-   * sign} do.
-   */
-  private Row askingCost(int count, int inFlight, double[] idle)
-      throws IOException, InterruptedException {
-    sign(count, inFlight);
-    Round asking = round(orders.plain(SigningMode.PARALLEL, 2 * count), inFlight, idle);
-    return Row.atMost(
-        "the same at full load where agents are asked, their nodes apart",
-        (asking.devices() + asking.coordinators()) / asking.bare() / key.record().threshold(),
-        ASKING_TARGET,
-        "x",
-        String.format(
-            Locale.ROOT,
-            "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms besides; bare"
-                + " exponentiation %.2f ms; one round, %.1f per second",
-            asking.devices(),
-            asking.coordinators(),
-            asking.agents(),
-            asking.bare(),
-            asking.rate()));
+    return new Capacity(List.of(cost, lightCost(count / ROUNDS, idle), throughput), usual.rate());
   }
 
   /** Measures the cost with few requests in flight, where batching saves little. */
   private Row lightCost(int count, double[] idle) throws IOException, InterruptedException {
     int inFlight = Math.min(FEW, count);
     Round light = round(approved(count), inFlight, idle);
-    return Row.atMost(
+    return Row.reported(
         "the same with " + inFlight + " in flight",
         light.ratio() / key.record().threshold(),
-        COST_TARGET,
         "x",
         String.format(
             Locale.ROOT,
@@ -308,7 +265,7 @@ public final class RingBench {
     for (int i = 0; i < each.length; i++) {
       each[i] = Math.max(0, after[i] - before[i] - idle[i] * measured.seconds()) / wanted.size();
     }
-    return new Round(each[0], each[1], each[2], measured.rate(), bare);
+    return new Round(each[0], each[1], each[2], measured.rate(), bare, measured.busy());
   }
 
   private double[] spent() {

@@ -1,7 +1,8 @@
 package io.countersign.deploy.bench;
 
 /**
- * One measured figure and its target.
+ * One measured figure and its target. A figure that is only reported has the target 0, and an empty
+ * bound and verdict.
  *
  * @param name the quantity measured
  * @param ratio the measured value: a ratio, or a time or size if the unit says so
@@ -32,6 +33,11 @@ public record Row(
   /** Creates a row whose target is a lower limit. */
   public static Row atLeast(String name, double value, double target, String unit, String detail) {
     return new Row(name, value, target, LEAST, unit, verdict(value >= target), detail);
+  }
+
+  /** Creates a row without a target. */
+  public static Row reported(String name, double value, String unit, String detail) {
+    return new Row(name, value, 0, "", unit, "", detail);
   }
 
   private static String verdict(boolean good) {

@@ -4,20 +4,20 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.bench.Orders.Order;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A load generator that submits small documents and records each one's latency, from submission to
@@ -60,7 +60,23 @@ final class SigningLoad {
    * @throws NotSignedException if a request was not signed
    */
   Measured closed(List<Order> wanted, int clients) throws IOException, InterruptedException {
-    Queue<Order> left = new ConcurrentLinkedQueue<>(wanted);
+    return closed(wanted.size(), wanted::get, clients);
+  }
+
+  /** Runs a closed loop in which the clients also make the requests, and agents are asked. */
+  Measured asking(int count, int clients) throws IOException, InterruptedException {
+    return closed(count, unused -> orders.plain(SigningMode.PARALLEL), clients);
+  }
+
+  @FunctionalInterface
+  private interface OrderSource {
+    Order get(int index) throws IOException;
+  }
+
+  private Measured closed(int count, OrderSource source, int clients)
+      throws IOException, InterruptedException {
+    AtomicInteger next = new AtomicInteger();
+    AtomicInteger busy = new AtomicInteger();
     ExecutorService threads = Executors.newFixedThreadPool(clients);
     try {
       long begun = System.nanoTime();
@@ -69,8 +85,8 @@ final class SigningLoad {
         Callable<List<Long>> client =
             () -> {
               List<Long> took = new ArrayList<>();
-              for (Order order = left.poll(); order != null; order = left.poll()) {
-                took.add(signWithRetry(order));
+              for (int at = next.getAndIncrement(); at < count; at = next.getAndIncrement()) {
+                took.add(signWithRetry(source.get(at), busy));
               }
               return took;
             };
@@ -80,7 +96,7 @@ final class SigningLoad {
       for (Future<List<Long>> one : all) {
         took.addAll(result(one));
       }
-      return new Measured(Distribution.of(took), 0, secondsSince(begun));
+      return new Measured(Distribution.of(took), busy.get(), secondsSince(begun));
     } finally {
       threads.shutdownNow();
     }
@@ -120,13 +136,15 @@ final class SigningLoad {
   }
 
   /** Signs, retrying while the ring is busy, as it can be when all clients start at once. */
-  private long signWithRetry(Order order) throws IOException, InterruptedException {
+  private long signWithRetry(Order order, AtomicInteger busy)
+      throws IOException, InterruptedException {
     long since = System.nanoTime();
     while (System.nanoTime() - since < TIMEOUT.toNanos()) {
       OptionalLong millis = signUnlessBusy(order, since);
       if (millis.isPresent()) {
         return millis.getAsLong();
       }
+      busy.incrementAndGet();
       TimeUnit.MILLISECONDS.sleep(BUSY_PAUSE.toMillis());
     }
     throw new NotSignedException(
@@ -157,7 +175,7 @@ final class SigningLoad {
       throw new NotSignedException(
           "a benchmark request is " + view.state() + ": " + view.missing() + view.reason());
     }
-    if (!orders.verifies(order, ApiClient.signature(view))) {
+    if (!orders.verifies(order.content(), ApiClient.signature(view))) {
       throw new NotSignedException("the ring returned a signature that does not verify");
     }
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);

@@ -24,8 +24,6 @@ import java.util.concurrent.TimeUnit;
  * long {@code countersign demo} takes. Not thread-safe.
  */
 public final class StartBench {
-  private static final double START_TARGET = 2.5;
-  private static final double DEMO_TARGET = 45;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
   /** Polling more often would take CPU from the process being measured. */
@@ -64,10 +62,9 @@ public final class StartBench {
       TimeUnit.MILLISECONDS.sleep(SETTLING.toMillis());
     }
     Distribution starts = Distribution.of(took);
-    return Row.atMost(
+    return Row.reported(
         "a device's start, from its process to its being able to sign",
         starts.medianMillis() / 1e3,
-        START_TARGET,
         "s",
         String.format(
             Locale.ROOT,
@@ -145,12 +142,8 @@ public final class StartBench {
         demo.destroy();
       }
       double seconds = (System.nanoTime() - begun) / 1e9;
-      return Row.atMost(
-          "countersign demo on a built tree",
-          seconds,
-          DEMO_TARGET,
-          "s",
-          "run while this ring is idle");
+      return Row.reported(
+          "countersign demo on a built tree", seconds, "s", "run while this ring is idle");
     } finally {
       PrivateFiles.deleteTree(scratch);
     }

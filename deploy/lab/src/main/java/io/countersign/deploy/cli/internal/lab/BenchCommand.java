@@ -5,9 +5,12 @@ import io.countersign.deploy.bench.LoadPicture;
 import io.countersign.deploy.bench.NotSignedException;
 import io.countersign.deploy.bench.Orders;
 import io.countersign.deploy.bench.Primitives;
+import io.countersign.deploy.bench.RateBench;
 import io.countersign.deploy.bench.RingBench;
 import io.countersign.deploy.bench.Row;
 import io.countersign.deploy.bench.StartBench;
+import io.countersign.deploy.bench.internal.Build;
+import io.countersign.deploy.bench.internal.Workspace;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.OutputFile;
@@ -61,6 +64,8 @@ public final class BenchCommand implements Callable<Integer> {
   enum Part {
     primitives,
     cost,
+    single,
+    batch,
     tail,
     serial,
     start,
@@ -110,6 +115,20 @@ public final class BenchCommand implements Callable<Integer> {
   private List<Part> only = List.of(Part.values());
 
   @Option(
+      names = "--files",
+      paramLabel = "N",
+      defaultValue = "1000",
+      description = "Files in a batch, 2 to 1000 (default: 1000).")
+  private int files;
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Rounds of batch and single (default: 3).")
+  private int rounds;
+
+  @Option(
       names = "--plot",
       paramLabel = "FILE.svg",
       description = "Also run seven load levels, and plot throughput and latency.")
@@ -148,6 +167,16 @@ public final class BenchCommand implements Callable<Integer> {
           new RingBench(folder, session.ring(), key, session.api(), orders, engine, Console::say);
       measure(
           bench, new LatencyBench(key, session.api(), orders, engine, Console::say), engine, rows);
+      RateBench rates =
+          new RateBench(folder, session.access(), key, session.api(), orders, engine, Console::say);
+      if (only.contains(Part.single)) {
+        rows.add(rates.single(Math.max(1, count / rounds), inFlight, rounds));
+      }
+      if (only.contains(Part.batch)) {
+        try (Workspace workspace = Workspace.create(Console::say)) {
+          rows.add(rates.batch(workspace, Build.own(), files, rounds));
+        }
+      }
       starts(new StartBench(folder, key, session.api()), rows);
     } catch (NotSignedException e) {
       throw new CommandFailure(ExitCode.REMOTE, String.valueOf(e.getMessage()));
@@ -170,7 +199,8 @@ public final class BenchCommand implements Callable<Integer> {
       primitives.warmUp();
       SIZES.forEach(bits -> rows.addAll(primitives.measure(bits, STEP_ROUNDS)));
     }
-    if (only.contains(Part.cost) || only.contains(Part.tail) || plot != null) {
+    boolean loaded = only.contains(Part.cost) || only.contains(Part.tail) || plot != null;
+    if (loaded || only.contains(Part.single) || only.contains(Part.batch)) {
       bench.connect(inFlight);
       if (warmUp < 0) {
         int made = bench.warmUp(inFlight);
@@ -178,6 +208,8 @@ public final class BenchCommand implements Callable<Integer> {
       } else if (warmUp > 0) {
         bench.warmUp(warmUp, inFlight);
       }
+    }
+    if (loaded) {
       RingBench.Capacity capacity = bench.capacity(count, inFlight);
       rows.addAll(capacity.rows());
       rows.add(memory);

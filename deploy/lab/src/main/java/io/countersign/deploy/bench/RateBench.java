@@ -1,0 +1,223 @@
+package io.countersign.deploy.bench;
+
+import io.countersign.client.internal.RingAccess;
+import io.countersign.deploy.bench.internal.Build;
+import io.countersign.deploy.bench.internal.Goal;
+import io.countersign.deploy.bench.internal.Workspace;
+import io.countersign.deploy.client.ApiClient;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Measures signatures per second as a user gets them, against the rate that the bare
+ * exponentiations allow on this machine. Nothing is approved in advance and nothing is subtracted:
+ * the client, the agents and idle nodes all compete for the cores. For {@code countersign bench}
+ * only, as it takes internal types. Not thread-safe.
+ */
+public final class RateBench {
+  private static final Pattern BUSY =
+      Pattern.compile("(?m)^countersign_refusals_total\\{check=\"busy\"} (\\S+)");
+
+  private static final List<Role> REPORTED = List.of(Role.DEVICE, Role.COORDINATOR, Role.AGENTS);
+
+  private final RingFolder folder;
+  private final RingAccess access;
+  private final Ring.KeySet key;
+  private final Orders orders;
+  private final SigningLoad load;
+  private final SecretArithmetic engine;
+  private final Consumer<String> progress;
+
+  /** The nodes of each reported role, then all others. */
+  private final List<ProcessCosts> groups = new ArrayList<>();
+
+  /**
+   * Creates the benchmark.
+   *
+   * @throws IOException if a node is not running
+   */
+  public RateBench(
+      RingFolder folder,
+      RingAccess access,
+      Ring.KeySet key,
+      ApiClient api,
+      Orders orders,
+      SecretArithmetic engine,
+      Consumer<String> progress)
+      throws IOException {
+    this.folder = folder;
+    this.access = access;
+    this.key = key;
+    this.orders = orders;
+    this.load = new SigningLoad(api, orders);
+    this.engine = engine;
+    this.progress = progress;
+    List<String> others = new ArrayList<>(folder.nodeNames());
+    for (Role role : REPORTED) {
+      List<String> names = access.ring().inForce(role).stream().map(Ring.Party::name).toList();
+      groups.add(ProcessCosts.of(folder, names));
+      others.removeAll(names);
+    }
+    groups.add(ProcessCosts.ofRunning(folder, others));
+  }
+
+  /** Work that makes signatures, and returns the seconds that it took. */
+  @FunctionalInterface
+  private interface Signing {
+    double run() throws IOException, InterruptedException;
+  }
+
+  /**
+   * One measurement.
+   *
+   * @param bound the signatures per second that the exponentiations allow
+   * @param busy the number of requests that the coordinator turned away
+   * @param cpu the CPU time per signature, in words
+   */
+  private record Round(double rate, double bound, long busy, String cpu) {
+    double ratio() {
+      return rate / bound;
+    }
+  }
+
+  /** Times {@code countersign sign} with many files, from the start of its process to the end. */
+  public Row batch(Workspace workspace, Build build, int files, int rounds)
+      throws IOException, InterruptedException {
+    List<Round> all = new ArrayList<>();
+    for (int i = 0; i < rounds; i++) {
+      Path where = workspace.newDirectory("batch");
+      List<String> arguments = new ArrayList<>(List.of("sign", "--wait", "10m"));
+      List<Path> documents = new ArrayList<>();
+      for (int file = 0; file < files; file++) {
+        String name = "file-" + file;
+        documents.add(Files.write(where.resolve(name), orders.content()));
+        arguments.add(name);
+      }
+      all.add(
+          round(
+              "batch",
+              files,
+              () -> workspace.run(build, folder, where, arguments).successfully().seconds()));
+      for (Path document : documents) {
+        Octets signature = Octets.of(Files.readAllBytes(Path.of(document + ".sig")));
+        if (!orders.verifies(Octets.of(Files.readAllBytes(document)), signature)) {
+          throw new NotSignedException("a signature of the batch does not verify");
+        }
+      }
+    }
+    return row(Goal.BATCH, "a batch of " + files + " files, approved once", all);
+  }
+
+  /**
+   * Times requests for which the ring asks its agents, from making each request to verifying its
+   * signature.
+   *
+   * @param count the number of signatures in each round
+   */
+  public Row single(int count, int inFlight, int rounds) throws IOException, InterruptedException {
+    int clients = Math.min(inFlight, count);
+    List<Round> all = new ArrayList<>();
+    for (int i = 0; i < rounds; i++) {
+      all.add(round("single requests", count, () -> load.asking(count, clients).seconds()));
+    }
+    return row(Goal.SINGLE, "single requests with agents asked, " + clients + " in flight", all);
+  }
+
+  private Round round(String what, int count, Signing signing)
+      throws IOException, InterruptedException {
+    long busy = busy();
+    double[] before = spent();
+    double seconds;
+    double bare;
+    try (BareExponentiation beside = BareExponentiation.begin(engine, key.modulus())) {
+      seconds = signing.run();
+      bare = beside.milliseconds();
+    }
+    double[] each = spent();
+    Arrays.setAll(each, i -> (each[i] - before[i]) / count);
+    double arithmetic = key.record().threshold() * bare;
+    Round round =
+        new Round(
+            count / seconds,
+            Runtime.getRuntime().availableProcessors() * 1e3 / arithmetic,
+            busy() - busy,
+            String.format(
+                Locale.ROOT,
+                "CPU per signature: devices %.2f ms, coordinator %.2f, agents' nodes %.2f, other"
+                    + " nodes %.2f, client and bench %.2f, together %.2f times the exponentiations"
+                    + " of %.2f ms each",
+                each[0],
+                each[1],
+                each[2],
+                each[3],
+                each[4],
+                Arrays.stream(each).sum() / arithmetic,
+                bare));
+    progress.accept(
+        String.format(
+            Locale.ROOT,
+            "%s: %d signed in %.1f s, %.2f of the bound; %s",
+            what,
+            count,
+            seconds,
+            round.ratio(),
+            round.cpu()));
+    return round;
+  }
+
+  private static Row row(Goal goal, String what, List<Round> rounds) {
+    List<Round> sorted = rounds.stream().sorted(Comparator.comparingDouble(Round::ratio)).toList();
+    Round median = sorted.get((sorted.size() - 1) / 2);
+    return goal.row(
+        what + " / what the exponentiations allow",
+        median.ratio(),
+        String.format(
+            Locale.ROOT,
+            "%.1f of %.1f per second; median of %d, from %.2f to %.2f; %d turned away as Busy in"
+                + " all; %s",
+            median.rate(),
+            median.bound(),
+            sorted.size(),
+            sorted.get(0).ratio(),
+            sorted.get(sorted.size() - 1).ratio(),
+            rounds.stream().mapToLong(Round::busy).sum(),
+            median.cpu()));
+  }
+
+  /** Returns the CPU milliseconds of each group so far, then those of the clients. */
+  private double[] spent() throws IOException {
+    double[] spent = new double[groups.size() + 1];
+    for (int i = 0; i < groups.size(); i++) {
+      spent[i] = groups.get(i).cpuMilliseconds();
+    }
+    spent[groups.size()] = ProcessCosts.ownAndEndedChildrenMilliseconds();
+    return spent;
+  }
+
+  /** Asks the coordinator how often it has answered Busy, which {@code sign} retries silently. */
+  private long busy() throws InterruptedException {
+    byte[] metrics = access.coordinators().get("/v1/metrics", Duration.ZERO);
+    return busy(new String(metrics, StandardCharsets.UTF_8));
+  }
+
+  static long busy(String metrics) {
+    Matcher counter = BUSY.matcher(metrics);
+    return counter.find() ? Math.round(Double.parseDouble(counter.group(1))) : 0;
+  }
+}

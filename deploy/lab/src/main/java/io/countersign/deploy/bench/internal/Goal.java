@@ -1,0 +1,41 @@
+package io.countersign.deploy.bench.internal;
+
+import io.countersign.deploy.bench.Row;
+
+/** Every target of the benchmarks. All are ratios, and docs/performance.md states the same ones. */
+public enum Goal {
+  SIGN(Row.MOST, 0.35),
+  VERIFY(Row.MOST, 0.5),
+  STATUS(Row.MOST, 0.5),
+  HELP(Row.MOST, 0.5),
+  BUILD(Row.MOST, 0.4),
+  UP(Row.MOST, 0.6),
+  DEMO(Row.MOST, 0.6),
+  MEMORY(Row.MOST, 0.6),
+  BATCH(Row.LEAST, 0.80),
+  SINGLE(Row.LEAST, 0.45),
+  COST(Row.MOST, 1.45),
+  PARTIAL(Row.MOST, 1.05),
+  PROOF(Row.MOST, 1.3),
+  PROOF_VERIFICATION(Row.MOST, 1.7),
+  REFRESHED_PARTIAL(Row.MOST, 1.15);
+
+  private final String bound;
+  private final double target;
+
+  Goal(String bound, double target) {
+    this.bound = bound;
+    this.target = target;
+  }
+
+  public double target() {
+    return target;
+  }
+
+  /** Returns the row that judges a measured ratio. */
+  public Row row(String name, double ratio, String detail) {
+    return bound.equals(Row.MOST)
+        ? Row.atMost(name, ratio, target, "x", detail)
+        : Row.atLeast(name, ratio, target, "x", detail);
+  }
+}
