@@ -1,51 +1,68 @@
 package io.countersign.deploy.fuzz;
 
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
-/** The registry of fuzz targets by name. */
-final class Entries {
-  private static final Map<String, Supplier<Entry>> ALL =
-      new TreeMap<>(
-          Map.ofEntries(
-              Map.entry("api-submit", SubmitBodies::new),
-              Map.entry("approvals", Approvals::new),
-              Map.entry("beats", Beats::new),
-              Map.entry("cards", Cards::new),
-              Map.entry("ceremony", CeremonyMessages::new),
-              Map.entry("configuration", Configurations::new),
-              Map.entry("dissents", Dissents::new),
-              Map.entry("documents", Documents::new),
-              Map.entry("envelopes", Envelopes::new),
-              Map.entry("evidence", EvidenceBundles::new),
-              Map.entry("keys", KeyFiles::new),
-              Map.entry("links", Links::new),
-              Map.entry("logs", NodeLogs::new),
-              Map.entry("messages", Messages::new),
-              Map.entry("parcels", Parcels::new),
-              Map.entry("plans", Plans::new),
-              Map.entry("requests", Requests::new),
-              Map.entry("ring-records", RingRecords::new),
-              Map.entry("satellites", Satellites::new),
-              Map.entry("shares", ShareFiles::new)));
+/** The fuzz targets by name. An entry is one target, or a group of related ones: its parts. */
+public final class Entries {
+  private static final Map<String, Callable<Map<String, ? extends Entry>>> ALL = new TreeMap<>();
+
+  static {
+    single("api-submit", SubmitBodies::new);
+    single("approvals", Approvals::new);
+    single("beats", Beats::new);
+    single("cards", Cards::new);
+    single("ceremony", CeremonyMessages::new);
+    single("configuration", Configurations::new);
+    single("dissents", Dissents::new);
+    single("documents", Documents::new);
+    single("envelopes", Envelopes::new);
+    single("evidence", EvidenceBundles::new);
+    single("keys", KeyFiles::new);
+    single("links", Links::new);
+    single("logs", NodeLogs::new);
+    single("messages", Messages::new);
+    single("parcels", Parcels::new);
+    single("plans", Plans::new);
+    single("requests", Requests::new);
+    single("ring-records", RingRecords::new);
+    single("satellites", Satellites::new);
+    single("shares", ShareFiles::new);
+  }
 
   private Entries() {}
 
-  static Map<String, Supplier<Entry>> all() {
-    return ALL;
+  private static void single(String name, Supplier<Entry> entry) {
+    ALL.put(name, () -> Map.of(name, entry.get()));
+  }
+
+  /** Prints the names. */
+  public static void main(String[] args) {
+    System.out.println(String.join(" ", names()));
+  }
+
+  static Set<String> names() {
+    return ALL.keySet();
   }
 
   /**
-   * Returns a target by name.
+   * Returns the parts of an entry by name.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if there is no such entry
    */
-  static Entry named(String name) {
-    Supplier<Entry> entry = ALL.get(name);
-    if (entry == null) {
-      throw new IllegalArgumentException("no entry '" + name + "' among " + ALL.keySet());
+  static SortedMap<String, Entry> named(String name) {
+    Callable<Map<String, ? extends Entry>> parts = ALL.get(name);
+    if (parts == null) {
+      throw new IllegalArgumentException("no entry '" + name + "' among " + names());
     }
-    return entry.get();
+    try {
+      return new TreeMap<>(parts.call());
+    } catch (Exception e) {
+      throw new IllegalStateException("the samples of " + name + " cannot be made", e);
+    }
   }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** A fuzz target: one place where untrusted bytes enter the product. Not thread-safe. */
-interface Entry {
+public interface Entry {
   /** Returns the input's structure, which mutations preserve. */
   Form form();
 

@@ -1,7 +1,7 @@
 package io.countersign.deploy.fuzz;
 
 /** The structure of a fuzz target's input. */
-enum Form {
+public enum Form {
   OCTETS,
   TEXT,
   JSON,

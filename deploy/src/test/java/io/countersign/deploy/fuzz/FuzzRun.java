@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Runs the mutation fuzzer. Arguments: the seed, the number of inputs per target, the time limit
- * per target in seconds, and target names (all if none are given).
+ * Runs the mutation fuzzer. Arguments: the seed, the number of inputs per entry, the time limit per
+ * entry in seconds, and entry names (all if none are given). An entry's parts share both.
  */
 public final class FuzzRun {
   /** The CPU time limit for one input. */
@@ -48,37 +48,43 @@ public final class FuzzRun {
     Duration most = Duration.ofSeconds(Long.parseLong(args[2]));
     List<String> names = new ArrayList<>(List.of(args).subList(3, args.length));
     if (names.isEmpty()) {
-      names.addAll(Entries.all().keySet());
+      names.addAll(Entries.names());
     }
     boolean good = true;
     for (String name : names) {
-      long start = System.nanoTime();
-      Result result = run(Entries.named(name), seed, inputs, most);
-      System.out.printf(
-          "   %-16s %8d inputs, %8d taken, slowest %4d ms, %3d s%n",
-          name,
-          result.inputs(),
-          result.taken(),
-          result.slowest(),
-          (System.nanoTime() - start) / 1_000_000_000);
-      result.faults().forEach((where, what) -> System.out.printf("   FAULT %s%n", what));
-      good &= result.faults().isEmpty();
+      Map<String, Entry> parts = Entries.named(name);
+      for (Map.Entry<String, Entry> part : parts.entrySet()) {
+        long start = System.nanoTime();
+        Entry entry = part.getValue();
+        Result result =
+            run(entry, seed, inputs / parts.size(), most.dividedBy(parts.size()), entry.most());
+        System.out.printf(
+            "   %-32s %8d inputs, %8d taken, slowest %4d ms, %3d s%n",
+            parts.size() == 1 ? name : name + "/" + part.getKey(),
+            result.inputs(),
+            result.taken(),
+            result.slowest(),
+            (System.nanoTime() - start) / 1_000_000_000);
+        result.faults().forEach((where, what) -> System.out.printf("   FAULT %s%n", what));
+        good &= result.faults().isEmpty();
+      }
     }
     System.exit(good ? 0 : 1);
   }
 
   /**
-   * Tries the samples, of which at least one must be accepted, then {@link Extremes}, then mutated
-   * samples.
+   * Tries the samples, of which at least one must be accepted, then {@link Extremes} of {@code
+   * longest} bytes, then mutated samples.
    */
-  static Result run(Entry entry, long seed, long inputs, Duration most) throws IOException {
+  static Result run(Entry entry, long seed, long inputs, Duration most, int longest)
+      throws IOException {
     FuzzRun run = new FuzzRun(entry);
     List<byte[]> samples = entry.samples();
     samples.forEach(run::give);
     if (run.taken == 0) {
       run.faults.put("samples", "no sample is taken: this entry tries nothing");
     }
-    new Extremes(entry.most(), samples.get(0)).forEach(run::give);
+    new Extremes(longest, samples.get(0)).forEach(run::give);
     Mutation mutation = new Mutation(entry.form(), samples, new Random(seed));
     long end = System.nanoTime() + most.toNanos();
     for (long i = 0; i < inputs && System.nanoTime() < end; i++) {
@@ -105,7 +111,11 @@ public final class FuzzRun {
   private boolean isTaken(byte[] octets) {
     try {
       return entry.take(octets);
-    } catch (IOException | RuntimeException | StackOverflowError | OutOfMemoryError e) {
+    } catch (IOException
+        | RuntimeException
+        | AssertionError
+        | StackOverflowError
+        | OutOfMemoryError e) {
       faults.putIfAbsent(where(e), e + " at " + where(e) + " for " + shown(octets));
       return false;
     }

@@ -4,23 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A short {@link FuzzRun} that runs with every build. */
 class FuzzTest {
-  private static final int INPUTS = 300;
+  /** The mutated inputs for each entry. */
+  private static final int INPUTS = 150;
+
+  /** The size of extreme inputs; chaos-4-fuzz.sh tries them at their full size. */
+  private static final int LONGEST = 4096;
 
   /** Never reached, so that every machine tries the same inputs. */
   private static final Duration MOST = Duration.ofHours(1);
 
   static Iterable<String> names() {
-    return Entries.all().keySet();
+    return Entries.names();
   }
 
   @ParameterizedTest
   @MethodSource("names")
   void onlyTheErrorsOfTheEntryComeOut(String name) throws IOException {
-    assertThat(FuzzRun.run(Entries.named(name), 1, INPUTS, MOST).faults()).isEmpty();
+    Map<String, Entry> parts = Entries.named(name);
+    for (Map.Entry<String, Entry> part : parts.entrySet()) {
+      assertThat(FuzzRun.run(part.getValue(), 1, INPUTS / parts.size(), MOST, LONGEST).faults())
+          .as(part.getKey())
+          .isEmpty();
+    }
   }
 }

@@ -13,26 +13,26 @@ import java.util.Base64;
 
 /** The fixture shared by all fuzz targets: a small ring, a document and a request for it. */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
-final class Scene {
-  static final TestRing MEMORY = TestRing.of(2, 3, 2, 2);
-  static final Ring RING = MEMORY.ring();
-  static final Instant NOW = Instant.ofEpochSecond(Instant.now().getEpochSecond());
-  static final Clock CLOCK = Clock.fixed(NOW, ZoneOffset.UTC);
-  static final byte[] DOCUMENT = "Pay the bearer.".getBytes(StandardCharsets.UTF_8);
-  static final SignedRequest REQUEST = request("parallel");
+public final class Scene {
+  public static final TestRing MEMORY = TestRing.of(2, 3, 2, 2);
+  public static final Ring RING = MEMORY.ring();
+  public static final Instant NOW = Instant.ofEpochSecond(Instant.now().getEpochSecond());
+  public static final Clock CLOCK = Clock.fixed(NOW, ZoneOffset.UTC);
+  public static final byte[] DOCUMENT = "Pay the bearer.".getBytes(StandardCharsets.UTF_8);
+  public static final SignedRequest REQUEST = request("parallel");
 
   private Scene() {}
 
-  static SignedRequest request(String mode) {
+  public static SignedRequest request(String mode) {
     return MEMORY.request(DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, mode, NOW);
   }
 
   /** Signs an arbitrary payload as the requester. */
-  static String byRequester(String type, byte[] payload) {
+  public static String byRequester(String type, byte[] payload) {
     return by(TestRing.REQUESTER, type, payload);
   }
 
-  static String by(String party, String type, byte[] payload) {
+  public static String by(String party, String type, byte[] payload) {
     var key = MEMORY.identity(party);
     return Jws.sign("ES256", type, key.publicKey().serial(), payload, key::sign).text();
   }
@@ -41,15 +41,15 @@ final class Scene {
    * Wraps a payload with a well-formed but invalid signature, for code that parses before it
    * verifies.
    */
-  static String unsigned(String algorithm, String type, String serial, byte[] payload) {
+  public static String unsigned(String algorithm, String type, String serial, byte[] payload) {
     return Jws.unsigned(algorithm, type, serial, payload).with(new byte[64]).text();
   }
 
-  static byte[] utf8(String text) {
+  public static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  static String base64(byte[] octets) {
+  public static String base64(byte[] octets) {
     return Base64.getEncoder().encodeToString(octets);
   }
 }

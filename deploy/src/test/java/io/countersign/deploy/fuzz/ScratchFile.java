@@ -8,14 +8,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 
 /** Temporary files for product code that reads only from files. */
-final class ScratchFile {
+public final class ScratchFile {
   private static final Path FOLDER = folder();
+  private static final Path INPUT = make("input");
 
   private ScratchFile() {}
 
   private static Path folder() {
     try {
-      Path memory = Path.of("/dev/shm");
+      Path memory = Path.of(System.getProperty("countersign.scratch", "/dev/shm"));
       Path made =
           Files.isWritable(memory)
               ? Files.createTempDirectory(memory, "countersign-fuzz")
@@ -27,7 +28,11 @@ final class ScratchFile {
     }
   }
 
-  private static void remove(Path folder) {
+  /** Deletes a directory with its content, if it exists. */
+  public static void remove(Path folder) {
+    if (Files.notExists(folder)) {
+      return;
+    }
     try (var files = Files.walk(folder)) {
       files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
     } catch (IOException e) {
@@ -36,7 +41,7 @@ final class ScratchFile {
   }
 
   /** Returns the path of a directory that does not exist yet. */
-  static Path folder(String name) {
+  public static Path folder(String name) {
     return FOLDER.resolve(name);
   }
 
@@ -50,6 +55,11 @@ final class ScratchFile {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns a file with this content, until the next call. */
+  public static Path holding(byte[] content) throws IOException {
+    return write(INPUT, content);
   }
 
   static Path write(Path file, byte[] octets) throws IOException {
