@@ -50,6 +50,10 @@
     <nullaway.version>0.12.10</nullaway.version>
     <!-- -Dcountersign.ci=true turns every skipped check into a failure. -->
     <countersign.ci>false</countersign.ci>
+    <!-- Phases of steps that the program can run without. The profile launcher unbinds them: a plugin that is only skipped is still downloaded. -->
+    <optional.validate>validate</optional.validate>
+    <optional.test>test</optional.test>
+    <optional.package>package</optional.package>
   </properties>
 
   <dependencyManagement>
@@ -335,6 +339,7 @@
         <executions>
           <execution>
             <id>enforce</id>
+            <phase>${optional.validate}</phase>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -376,12 +381,13 @@
           <release>17</release>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
+          <!-- Else each kind of concatenation generates code as a node starts. -->
+          <compilerArgument>-XDstringConcat=inline</compilerArgument>
+          <!-- Only checks: the profile launcher leaves them out and must get the same classes. -->
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial</arg>
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
-            <!-- Else each kind of concatenation generates code as a node starts. -->
-            <arg>-XDstringConcat=inline</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.main}</arg>
           </compilerArgs>
@@ -467,12 +473,49 @@
       </properties>
     </profile>
     <profile>
-      <!-- The build of deploy/bin/countersign: no tests and no lint, which belong to mvn verify. -->
+      <!-- The build of deploy/bin/countersign: the same jars as from mvn verify, without tests and checks. -->
       <id>launcher</id>
       <properties>
-        <maven.test.skip>true</maven.test.skip>
-        <errorprone.main>-XepDisableAllChecks</errorprone.main>
+        <optional.package>none</optional.package>
+        <optional.test>none</optional.test>
+        <optional.validate>none</optional.validate>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>none</proc>
+              <compilerArgs combine.self="override"/>
+              <annotationProcessorPaths combine.self="override"/>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testResources</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Mutation testing of conditions: mvn -Ppit -pl protocol,signing-device package. Each module names its classes and tests. -->

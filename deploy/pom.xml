@@ -58,24 +58,36 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
+        <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The libraries that bin/countersign puts on its class path. -->
+            <!-- The libraries that bin/countersign puts on its class path. Ant copies them because the first build has to download it anyway. -->
             <id>libraries</id>
             <phase>package</phase>
             <goals>
-              <goal>copy-dependencies</goal>
+              <goal>run</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <target>
+                <copy todir="${project.build.directory}/lib" flatten="true">
+                  <restrict>
+                    <path refid="maven.runtime.classpath"/>
+                    <name name="*.jar"/>
+                  </restrict>
+                </copy>
+              </target>
             </configuration>
           </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
           <execution>
             <!-- The class path of the acceptance scripts' test programs. -->
             <id>test-classpath</id>
-            <phase>package</phase>
+            <phase>${optional.package}</phase>
             <goals>
               <goal>build-classpath</goal>
             </goals>

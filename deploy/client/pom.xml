@@ -72,6 +72,7 @@
         <executions>
           <execution>
             <id>no-server-libraries</id>
+            <phase>${optional.validate}</phase>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -95,7 +96,7 @@
         <executions>
           <execution>
             <id>jca</id>
-            <phase>package</phase>
+            <phase>${optional.package}</phase>
             <goals>
               <goal>single</goal>
             </goals>

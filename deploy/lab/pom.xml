@@ -51,6 +51,7 @@
           <execution>
             <!-- It runs as many seeds as its time allows, so it has the machine to itself. -->
             <id>simulation</id>
+            <phase>${optional.test}</phase>
             <goals>
               <goal>test</goal>
             </goals>
