@@ -88,12 +88,58 @@ class LauncherScriptTest {
   }
 
   @Test
+  void aBuildShowsItsSteps() throws Exception {
+    maven(
+        """
+        echo '[INFO] Building Countersign 0.1.0-SNAPSHOT                    [1/3]'
+        echo '[INFO] Building Countersign: protocol 0.1.0-SNAPSHOT          [2/3]'
+        echo '[INFO] Downloading from central: a.pom'
+        echo '[INFO] Downloading from central: a.jar'
+        echo '[INFO] Building jar: protocol/target/protocol-0.jar'
+        echo '[INFO] Building Countersign: signing device 0.1.0-SNAPSHOT    [3/3]'
+        : >deploy/target/deploy-0.jar
+        """);
+    Process process = run(checkout("checkout"), Map.of());
+    assertThat(errors(process).replaceAll("\\(\\d+ s so far\\)", "(TIME)").lines().skip(1))
+        .containsExactly(
+            "countersign: [1/3] building protocol (TIME)",
+            "countersign: Maven is downloading libraries and plugins, which adds to the time",
+            "countersign: [2/3] building signing device (TIME)",
+            "countersign: [3/3] preparing class data (TIME)");
+    assertThat(output(process)).doesNotContain("INFO", "countersign:");
+    assertThat(process).matches(LauncherScriptTest::succeeds);
+  }
+
+  @Test
+  void aFailedBuildShowsItsCause() throws Exception {
+    maven(
+        """
+        seq -f '[INFO] step %g' 30
+        echo "[ERROR] Main.java:[3,9] ';' expected"
+        seq -f '[ERROR] advice %g' 30
+        exit 1
+        """);
+    Path checkout = checkout("checkout");
+    Process process = run(checkout, Map.of());
+    assertThat(errors(process)).contains("';' expected", "countersign-build.log");
+    assertThat(process.waitFor()).isEqualTo(1);
+    assertThat(checkout.resolve("deploy/target/countersign.built")).doesNotExist();
+  }
+
+  @Test
+  void mavenGetsOnlyOneCollector() throws Exception {
+    maven("echo $MAVEN_OPTS; exit 1");
+    Path checkout = checkout("checkout");
+    assertThat(errors(run(checkout, Map.of("MAVEN_OPTS", "-XX:+UseG1GC"))).lines())
+        .contains("-XX:+UseG1GC");
+  }
+
+  @Test
   void aColonInThePathIsRefusedByName() throws Exception {
     Path checkout = built("with:colon");
     Process process = run(checkout, Map.of());
     assertThat(process.waitFor()).isEqualTo(1);
-    assertThat(text(process.getErrorStream().readAllBytes()))
-        .contains(checkout.toRealPath().toString(), "':'", "move or clone");
+    assertThat(errors(process)).contains(checkout.toRealPath().toString(), "':'", "move or clone");
   }
 
   @Test
@@ -110,6 +156,10 @@ class LauncherScriptTest {
       assertThat(output(run(checkout, locale))).as("%s", locale).isEqualTo("LC_ALL=C.UTF-8\n");
     }
     assertThat(output(run(checkout, Map.of("LANG", "C.UTF-8")))).isEqualTo("LC_ALL=\n");
+  }
+
+  private void maven(String script) throws IOException {
+    executable(folder.resolve("tools/bin/mvn"), "#!/bin/sh\n" + script);
   }
 
   private Path checkout(String name) throws IOException {
@@ -129,12 +179,12 @@ class LauncherScriptTest {
     return checkout;
   }
 
-  private Process run(Path checkout, Map<String, String> locale) throws IOException {
+  private Process run(Path checkout, Map<String, String> variables) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder("sh", checkout.resolve("deploy/bin/countersign").toString(), "--help");
     Map<String, String> environment = builder.environment();
     environment.keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));
-    environment.putAll(locale);
+    environment.putAll(variables);
     Path tools = folder.resolve("tools");
     environment.put("TOOLS", tools.toString());
     environment.put("JAVA_HOME", tools.toString());
@@ -142,6 +192,10 @@ class LauncherScriptTest {
     Process process = builder.start();
     started.add(process);
     return process;
+  }
+
+  private static String errors(Process process) throws IOException {
+    return text(process.getErrorStream().readAllBytes());
   }
 
   private static String output(Process process) throws IOException {
