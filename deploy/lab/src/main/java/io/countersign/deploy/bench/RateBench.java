@@ -3,6 +3,8 @@ package io.countersign.deploy.bench;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.deploy.bench.internal.Build;
 import io.countersign.deploy.bench.internal.Goal;
+import io.countersign.deploy.bench.internal.SerialWork;
+import io.countersign.deploy.bench.internal.ThreadDump;
 import io.countersign.deploy.bench.internal.Workspace;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.local.RingFolder;
@@ -20,6 +22,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,6 +41,7 @@ public final class RateBench {
 
   private final RingFolder folder;
   private final RingAccess access;
+  private final ApiClient api;
   private final Ring.KeySet key;
   private final Orders orders;
   private final SigningLoad load;
@@ -63,6 +67,7 @@ public final class RateBench {
       throws IOException {
     this.folder = folder;
     this.access = access;
+    this.api = api;
     this.key = key;
     this.orders = orders;
     this.load = new SigningLoad(api, orders);
@@ -137,6 +142,36 @@ public final class RateBench {
       all.add(round("single requests", count, () -> load.asking(count, clients).seconds()));
     }
     return row(Goal.SINGLE, "single requests with agents asked, " + clients + " in flight", all);
+  }
+
+  /**
+   * Measures how much of the serving coordinator's work is serial, for requests as in {@link
+   * #single}. One run gives the threads' CPU times, and a second one their stacks.
+   */
+  public List<Row> coordinator(Workspace workspace, int count, int inFlight)
+      throws IOException, InterruptedException {
+    progress.accept("sampling the coordinator's threads during twice " + count + " signatures");
+    int clients = Math.min(inFlight, count);
+    Path scratch = workspace.newDirectory("threads");
+    ProcessHandle serving =
+        ProcessCosts.of(folder, List.of(api.status().coordinator())).processes().get(0);
+    ProcessCosts devices = groups.get(REPORTED.indexOf(Role.DEVICE));
+
+    ThreadDump before = ThreadDump.of(serving, scratch);
+    double devicesBefore = devices.cpuMilliseconds();
+    SigningLoad.Measured unused = load.asking(count, clients);
+    double deviceMillis = (devices.cpuMilliseconds() - devicesBefore) / count;
+    ThreadDump after = ThreadDump.of(serving, scratch);
+
+    FutureTask<SigningLoad.Measured> second = new FutureTask<>(() -> load.asking(count, clients));
+    new Thread(second, "sampled-load").start();
+    try {
+      List<ThreadDump> sampled = ThreadDump.during(serving, scratch, () -> !second.isDone());
+      SigningLoad.result(second);
+      return SerialWork.of(before, after, count, sampled).rows(key.n(), deviceMillis);
+    } finally {
+      second.cancel(true);
+    }
   }
 
   private Round round(String what, int count, Signing signing)

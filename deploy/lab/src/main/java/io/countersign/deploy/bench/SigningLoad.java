@@ -181,7 +181,7 @@ final class SigningLoad {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
   }
 
-  private static <T> T result(Future<T> one) throws IOException, InterruptedException {
+  static <T> T result(Future<T> one) throws IOException, InterruptedException {
     try {
       return one.get();
     } catch (ExecutionException e) {

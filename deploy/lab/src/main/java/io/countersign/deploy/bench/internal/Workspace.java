@@ -1,18 +1,18 @@
 package io.countersign.deploy.bench.internal;
 
-import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.deploy.local.SupervisionException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -32,6 +32,7 @@ public final class Workspace implements AutoCloseable {
   private static final Duration GRACE = Duration.ofSeconds(35);
 
   private static final int SHOWN_LINES = 5;
+  private static final Set<String> NOT_SOURCES = Set.of("target", ".git", "node_modules");
 
   /**
    * Keeps the terminal's Ctrl-C from a command, which would end before its children are known here.
@@ -45,15 +46,17 @@ public final class Workspace implements AutoCloseable {
   private final Path directory;
   private final Consumer<String> warnings;
   private final List<RingFolder> rings = new ArrayList<>();
+  private final List<Runnable> closers = new ArrayList<>();
   private @Nullable Process running;
   private boolean closed;
 
   /**
    * A command that has ended.
    *
-   * @param output its standard output and standard error
+   * @param output its standard output
+   * @param errors its standard error
    */
-  public record Ended(String command, int exit, double seconds, String output) {
+  public record Ended(String command, int exit, double seconds, String output, String errors) {
     /** Returns this, unless the command failed. */
     public Ended successfully() throws StepFailedException {
       if (exit != 0) {
@@ -63,7 +66,7 @@ public final class Workspace implements AutoCloseable {
     }
 
     StepFailedException failure() {
-      List<String> lines = output.lines().toList();
+      List<String> lines = errors.lines().toList();
       List<String> last = lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size());
       return new StepFailedException(
           command + " ended with exit code " + exit + ": " + String.join(" | ", last));
@@ -82,10 +85,38 @@ public final class Workspace implements AutoCloseable {
     return workspace;
   }
 
+  /** Adds an action that closing runs before it removes anything. */
+  public synchronized void closeFirst(Runnable action) throws InterruptedException {
+    requireOpen();
+    closers.add(action);
+  }
+
   /** Creates an empty directory. */
   public synchronized Path newDirectory(String prefix) throws IOException, InterruptedException {
     requireOpen();
     return Files.createTempDirectory(directory, prefix + "-");
+  }
+
+  /** Copies a tree into an existing directory, without anything that was built or fetched. */
+  synchronized void copySources(Path from, Path to) throws IOException, InterruptedException {
+    requireOpen();
+    try (Stream<Path> entries = Files.list(from)) {
+      for (Path entry : entries.toList()) {
+        String name = entry.getFileName().toString();
+        if (NOT_SOURCES.contains(name) || entry.equals(directory)) {
+          continue;
+        }
+        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+          copySources(entry, Files.createDirectory(to.resolve(name)));
+        } else {
+          Files.copy(
+              entry,
+              to.resolve(name),
+              StandardCopyOption.COPY_ATTRIBUTES,
+              LinkOption.NOFOLLOW_LINKS);
+        }
+      }
+    }
   }
 
   /** Returns the place for a ring that is stopped when the workspace closes. */
@@ -95,32 +126,23 @@ public final class Workspace implements AutoCloseable {
     return ring;
   }
 
-  /** Runs a command of a build, with the given ring as its default one. */
+  /** Runs a command of a build, with the given ring as its default, and times the process. */
   public Ended run(Build build, RingFolder ring, Path where, List<String> arguments)
-      throws IOException, InterruptedException {
-    return run(
-        build,
-        Map.of(
-            "COUNTERSIGN_HOME", ring.path().resolve("../..").normalize().toString(),
-            "COUNTERSIGN_RING", ring.path().getFileName().toString()),
-        where,
-        arguments);
-  }
-
-  /** Runs a command of a build to its end, and times the whole process. */
-  Ended run(Build build, Map<String, String> environment, Path where, List<String> arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(OWN_SESSION);
     command.add(build.launcher().toString());
     command.addAll(arguments);
     Path output = directory.resolve("output");
+    Path errors = directory.resolve("errors");
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(where.toFile())
             .redirectInput(new File("/dev/null"))
-            .redirectErrorStream(true)
+            .redirectError(errors.toFile())
             .redirectOutput(output.toFile());
-    builder.environment().putAll(environment);
+    Path home = ring.path().resolve("../..").normalize();
+    builder.environment().put("COUNTERSIGN_HOME", home.toString());
+    builder.environment().put("COUNTERSIGN_RING", ring.path().getFileName().toString());
     String name = "'" + arguments.get(0) + "' of " + build.label();
 
     long begun = System.nanoTime();
@@ -130,7 +152,7 @@ public final class Workspace implements AutoCloseable {
         throw new StepFailedException(name + " did not end in " + TIMEOUT.toMinutes() + " minutes");
       }
       double seconds = (System.nanoTime() - begun) / 1e9;
-      return new Ended(name, process.exitValue(), seconds, read(output));
+      return new Ended(name, process.exitValue(), seconds, read(output), read(errors));
     } finally {
       end(process);
     }
@@ -177,17 +199,16 @@ public final class Workspace implements AutoCloseable {
       return;
     }
     closed = true;
+    closers.forEach(Runnable::run);
     try {
       if (running != null) {
         end(running);
       }
       for (RingFolder ring : rings) {
-        if (ring.exists()) {
-          int unused = new LocalRing(ring).stop();
-        }
+        TrialRing.stop(ring);
       }
       PrivateFiles.deleteTree(directory);
-    } catch (IOException | SupervisionException e) {
+    } catch (IOException e) {
       warnings.accept("could not clean up " + directory + ": " + e.getMessage());
     } catch (InterruptedException e) {
       warnings.accept("interrupted while cleaning up " + directory);
