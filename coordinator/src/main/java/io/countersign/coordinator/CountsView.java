@@ -20,6 +20,7 @@ import java.util.Map;
  * @param nodes age of the latest information from each device and agents' node
  * @param certificates TLS certificate expiry by party, in seconds since 1970
  * @param cards card expiry by agent, in seconds since 1970
+ * @param sources the heartbeat sources, as each reachable device last reported them
  */
 public record CountsView(
     long accepted,
@@ -35,7 +36,8 @@ public record CountsView(
     int copiesWaiting,
     List<NodeAges> nodes,
     Map<String, Long> certificates,
-    Map<String, Long> cards) {
+    Map<String, Long> cards,
+    List<SourceAge> sources) {
   /**
    * Upper bounds, in seconds, of the histogram of time from acceptance to signature. One more
    * bucket is unbounded.
@@ -57,7 +59,45 @@ public record CountsView(
    */
   public record NodeAges(String node, String role, long answer, long logHead, long beats) {}
 
+  /** The time since a device last heard one heartbeat source. */
+  public record SourceAge(String device, String source, long millis) {}
+
+  /** Creates a view without heartbeat sources. */
+  public CountsView(
+      long accepted,
+      Map<String, Long> ended,
+      long attempts,
+      long failedAttempts,
+      long partials,
+      Map<String, Long> refusals,
+      List<Culprit> culprits,
+      List<Long> signedWithin,
+      double signedSeconds,
+      int attemptsWaiting,
+      int copiesWaiting,
+      List<NodeAges> nodes,
+      Map<String, Long> certificates,
+      Map<String, Long> cards) {
+    this(
+        accepted,
+        ended,
+        attempts,
+        failedAttempts,
+        partials,
+        refusals,
+        culprits,
+        signedWithin,
+        signedSeconds,
+        attemptsWaiting,
+        copiesWaiting,
+        nodes,
+        certificates,
+        cards,
+        List.of());
+  }
+
   public CountsView {
+    sources = List.copyOf(sources);
     nodes = List.copyOf(nodes);
     certificates = Map.copyOf(certificates);
     cards = Map.copyOf(cards);

@@ -67,6 +67,11 @@ public interface Gate {
     return -1;
   }
 
+  /** Returns the silence of each heartbeat source; nothing without a guard. */
+  default List<DeviceProtocol.SourceSilence> sources() {
+    return List.of();
+  }
+
   /** Returns the alarms raised since this process started. */
   default List<AlarmCount> raised() {
     return List.of();

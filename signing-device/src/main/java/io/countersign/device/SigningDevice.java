@@ -207,6 +207,11 @@ public final class SigningDevice {
                   new DeviceFront.Answer(asked.from(), new DeviceProtocol.Rehearsed(answer))));
       return Behaviors.same();
     }
+    if (asked.message() instanceof DeviceProtocol.AskSources) {
+      front.tell(
+          new DeviceFront.Answer(asked.from(), new DeviceProtocol.Sources(setup.gate().sources())));
+      return Behaviors.same();
+    }
     ActorRef<CoreMessage> self = context.getSelf();
     if (unlocking.answer(
         asked.message(),

@@ -374,6 +374,7 @@ class DeviceGuardTest {
     pass(Duration.ofSeconds(9));
     await(() -> assertThat(vault.ready()).isEmpty());
     assertThat(gate.silentMillis()).isEqualTo(9000);
+    assertThat(gate.sources()).containsExactly(new DeviceProtocol.SourceSilence(SOURCE, 9000));
     KIT.stop(guard);
   }
 

@@ -40,6 +40,8 @@ class HandlersTest {
             DeviceProtocol.AskLocks.class, // The unlock desk answers these three.
             DeviceProtocol.Unlock.class,
             DeviceProtocol.Relock.class,
+            DeviceProtocol.AskSources.class, // The actor answers it from the gate.
+            DeviceProtocol.Sources.class,
             DeviceProtocol.Locks.class,
             DeviceProtocol.Unlocking.class,
             DeviceProtocol.Refused.class,

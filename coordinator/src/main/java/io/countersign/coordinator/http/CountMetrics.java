@@ -73,6 +73,13 @@ final class CountMetrics {
             view,
             CountsView.NodeAges::beats));
     all.add(
+        Metrics.gauge(
+            "countersign_source_silence_seconds",
+            "Seconds since a device last heard a heartbeat source, as of its last report.",
+            view.sources(),
+            one -> Labels.of("node", one.device(), "source", one.source()),
+            one -> one.millis() / 1e3));
+    all.add(
         ends(
             "countersign_certificate_not_after_seconds",
             "Expiry of a party's TLS certificate, seconds since 1970.",

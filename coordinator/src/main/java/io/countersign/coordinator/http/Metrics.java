@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpResponse;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.status.Margin;
+import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -46,6 +47,18 @@ final class Metrics {
     Instant now = Instant.ofEpochSecond(status.time());
     return List.of(
         gauge(
+            "countersign_key_approver_margin",
+            "Approvers of a key that a device can still lose; negative if it has no quorum.",
+            Margin.ofApprovers(status, ring),
+            one -> Labels.of("key", one.key(), "device", one.device()),
+            Margin.Approvers::spare),
+        gauge(
+            "countersign_key_approvers_indispensable",
+            "Approvers whose loss alone would stop a key that has devices to spare.",
+            margins,
+            key,
+            margin -> margin.needed().size()),
+        gauge(
             "countersign_key_margin",
             "Devices that a key can still lose; negative if it cannot sign.",
             margins,
@@ -60,9 +73,28 @@ final class Metrics {
             margin -> ReshareOrder.pending(ring, margin.key(), now).isPresent() ? 1 : 0));
   }
 
+  /** Returns the limits of the given guards. */
+  static List<MetricSnapshot> ofGuards(List<GuardPolicy> guards) {
+    // The label is that of countersign_device_heartbeat_seconds, with which these are compared.
+    Function<GuardPolicy, Labels> node = guard -> Labels.of("node", guard.device());
+    return List.of(
+        gauge(
+            "countersign_device_disarm_after_seconds",
+            "Silence after which a guarded device disarms.",
+            guards,
+            node,
+            guard -> guard.disarmAfterMillis() / 1e3),
+        gauge(
+            "countersign_device_erase_after_seconds",
+            "Silence after which a device erases its shares; absent if it never does.",
+            guards.stream().filter(guard -> guard.heartbeat().erases()).toList(),
+            node,
+            guard -> guard.eraseAfterMillis() / 1e3));
+  }
+
   /** Returns the single metric that a standby reports. */
   static byte[] standby() {
-    return text(MetricSnapshots.of(serving(0)));
+    return text(MetricSnapshots.of(serving(false)));
   }
 
   static HttpResponse response(byte[] text) {
@@ -70,13 +102,15 @@ final class Metrics {
         .withEntity(HttpEntities.create(ContentTypes.parse(CONTENT_TYPE), text));
   }
 
-  private static GaugeSnapshot serving(int value) {
-    return gauge(
+  private static GaugeSnapshot serving(boolean serves) {
+    return flag(
         "countersign_coordinator_serving",
         "1 if this coordinator serves the ring, 0 if it stands by.",
-        List.of(value),
-        each -> Labels.EMPTY,
-        each -> each);
+        serves);
+  }
+
+  static GaugeSnapshot flag(String name, String help, boolean value) {
+    return gauge(name, help, List.of(value ? 1 : 0), each -> Labels.EMPTY, each -> each);
   }
 
   private static byte[] text(MetricSnapshots snapshots) {
@@ -93,7 +127,12 @@ final class Metrics {
       StatusView status, CountsView counts, List<MetricSnapshot> more) {
     List<StatusView.DeviceView> devices = status.devices();
     List<MetricSnapshot> all = new ArrayList<>(more);
-    all.add(serving(1));
+    all.add(serving(true));
+    all.add(
+        flag(
+            "countersign_coordinator_halted",
+            "1 while this coordinator cannot write its audit log.",
+            !status.halted().isEmpty()));
     all.add(
         gauge(
             "countersign_ring_record",
@@ -217,7 +256,7 @@ final class Metrics {
     return counter.build();
   }
 
-  private static <T> GaugeSnapshot gauge(
+  static <T> GaugeSnapshot gauge(
       String name,
       String help,
       Collection<T> of,

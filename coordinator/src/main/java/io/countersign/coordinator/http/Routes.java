@@ -29,7 +29,6 @@ import akka.http.javadsl.model.MediaTypes;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.status.PolicyDetails;
@@ -88,6 +87,7 @@ final class Routes {
   private final CaRoutes authority;
   private final AttachmentRoutes attachments;
   private final OverviewRoutes overview;
+  private final MetricsRoute metrics;
   private final Optional<SealedRoutes> sealed;
   private final AgentCalls calls;
   private final HttpResponse description = readDescription();
@@ -119,6 +119,7 @@ final class Routes {
     this.rehearsal = new RehearsalRoutes(asker, bodies, calls);
     this.tokens = new TokenRoutes(setup, asker, bodies);
     this.overview = new OverviewRoutes(setup, asker, delegations, authority);
+    this.metrics = new MetricsRoute(ring, asker, CaService.get(system), delegations, tokens);
     this.sealed =
         agreement
             .map(
@@ -297,7 +298,7 @@ final class Routes {
         path("rehearsal", () -> rehearsal.ofRequester(request, requester)),
         path("delegations", delegations::ofRequester),
         path("custody", () -> onGet(this::custody)),
-        path("metrics", () -> onGet(() -> metrics(requester))),
+        path("metrics", () -> onGet(() -> metrics.answer(requester))),
         path("health", () -> onGet(() -> health(requester))),
         path("certificates", () -> get(() -> complete(ok(CertificateView.of(ring))))),
         path("openapi.json", () -> get(() -> complete(description))));
@@ -349,15 +350,6 @@ final class Routes {
   private CompletionStage<StatusView> ask(String requester) {
     return asker.ask(
         (ActorRef<StatusView> replyTo) -> new CoordinatorCommand.GetStatus(requester, replyTo));
-  }
-
-  private CompletionStage<HttpResponse> metrics(String requester) {
-    return ask(requester)
-        .thenCombine(
-            asker.ask((ActorRef<CountsView> replyTo) -> new CoordinatorCommand.GetTally(replyTo)),
-            (status, counts) ->
-                Metrics.text(status, counts, Metrics.ofKeys(status, ring.snapshot())))
-        .thenApply(Metrics::response);
   }
 
   static String requireId(String id) {

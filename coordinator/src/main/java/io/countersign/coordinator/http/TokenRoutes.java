@@ -143,8 +143,12 @@ final class TokenRoutes {
   }
 
   private CompletionStage<HttpResponse> list(String requester) {
-    return ask(new TokenQuestion.All(requester))
-        .thenApply(tokens -> Routes.ok(new TokensBody(tokens)));
+    return of(requester).thenApply(tokens -> Routes.ok(new TokensBody(tokens)));
+  }
+
+  /** Returns the requester's active tokens. */
+  CompletionStage<List<TokenView>> of(String requester) {
+    return ask(new TokenQuestion.All(requester));
   }
 
   private CompletionStage<HttpResponse> create(HttpRequest request, String requester) {

@@ -110,6 +110,28 @@ class CaApiTest {
     assertThat(api.send(KEY + "/certificates?after=../x", "", "").statusCode()).isEqualTo(400);
   }
 
+  private static List<String> metrics() throws Exception {
+    return api.send("/v1/metrics", "", "").body().lines().toList();
+  }
+
+  @Test
+  void aDamagedDatabaseCostsOnlyItsOwnMetrics() throws Exception {
+    String end = "countersign_ca_not_after_seconds{key=\"main\"} 3.786912E9";
+    String approvers = "countersign_key_approver_margin{device=\"device-1\",key=\"main\"} 0.0";
+    assertThat(metrics()).contains("countersign_ca_database_up 1.0", end, approvers);
+
+    Path chain = folder.resolve("ca/" + Ring.serial((RSAPublicKey) PUBLIC) + "/chain");
+    byte[] whole = Files.readAllBytes(chain);
+    Files.write(chain, new byte[1]);
+    try {
+      assertThat(metrics())
+          .contains("countersign_ca_database_up 0.0", approvers)
+          .doesNotContain(end);
+    } finally {
+      Files.write(chain, whole);
+    }
+  }
+
   @Test
   void theEndOfTheChainIsAmongAConsolesExpiries() throws Exception {
     Ring ring = RING.ring();
@@ -145,6 +167,10 @@ class CaApiTest {
     X509CRL read = (X509CRL) x509().generateCRL(new ByteArrayInputStream(newest));
     read.verify(PUBLIC);
     assertThat(read.getTBSCertList()).isEqualTo(crl(1, 10));
+    assertThat(metrics())
+        .contains(
+            "countersign_crl_this_update_seconds{key=\"main\"} "
+                + (double) read.getThisUpdate().toInstant().getEpochSecond());
 
     HttpResponse<String> late = post(request("crl", crl(2, 11)), crl(2, 11));
     assertThat(late.statusCode()).isEqualTo(422);

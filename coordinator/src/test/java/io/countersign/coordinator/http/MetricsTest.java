@@ -4,10 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.testing.MonitoringFiles;
+import io.countersign.protocol.testing.TestRing;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rendering of a status as Prometheus metrics. */
@@ -29,7 +41,8 @@ class MetricsTest {
               new CountsView.NodeAges("amber", "device", 120, 9_000, 700),
               new CountsView.NodeAges("agents-amber", "agents", 80, -1, -1)),
           Map.of("desk", 1_795_254_000L),
-          Map.of("ada", 1_795_254_001L));
+          Map.of("ada", 1_795_254_001L),
+          List.of(new CountsView.SourceAge("amber", "pulse", 1500)));
 
   private static StatusView.DeviceView device(
       String name, String state, StatusView.AlarmView... alarms) {
@@ -51,26 +64,87 @@ class MetricsTest {
   }
 
   private static List<String> lines(StatusView.DeviceView... devices) {
+    return text(status(devices), List.of()).lines().toList();
+  }
+
+  private static String text(StatusView status, List<MetricSnapshot> more) {
+    return new String(Metrics.text(status, COUNTS, more), StandardCharsets.UTF_8);
+  }
+
+  private static StatusView status(StatusView.DeviceView... devices) {
+    return new StatusView(
+        "local",
+        4,
+        "coordinator",
+        "",
+        1,
+        List.of(devices),
+        List.of(
+            new StatusView.AgentView(
+                "ada", "amber", "agents-amber", "up", "", "auto", List.of("main")),
+            new StatusView.AgentView(
+                "alan", "amber", "agents-amber", "locked", "", "", List.of("main"))),
+        List.of(new StatusView.KeyView("main", "document", 3072, 3, 5, 4, false, "devices 4 of 5")),
+        7,
+        List.of());
+  }
+
+  /** Returns the scrape of a halted coordinator whose ring has one of everything. */
+  private static String everything() {
+    Ring ring = TestRing.of(2, 3, 2, 2).ring();
+    HeartbeatPolicy erasing =
+        new HeartbeatPolicy(1, List.of("pulse"), Duration.ofSeconds(30), Duration.ofDays(3));
+    HeartbeatPolicy keeping =
+        new HeartbeatPolicy(1, List.of("pulse"), Duration.ofSeconds(10), HeartbeatPolicy.NEVER);
     StatusView status =
-        new StatusView(
-            "local",
-            4,
-            "coordinator",
-            "",
-            1,
-            List.of(devices),
-            List.of(
-                new StatusView.AgentView(
-                    "ada", "amber", "agents-amber", "up", "", "auto", List.of("main")),
-                new StatusView.AgentView(
-                    "alan", "amber", "agents-amber", "locked", "", "", List.of("main"))),
-            List.of(
-                new StatusView.KeyView("main", "document", 3072, 3, 5, 4, false, "devices 4 of 5")),
-            7,
-            List.of());
-    return new String(Metrics.text(status, COUNTS, List.of()), StandardCharsets.UTF_8)
-        .lines()
-        .toList();
+        status(device("amber", "up", new StatusView.AlarmView("locked-out", "warning", 1)))
+            .halted("the disk is full");
+    List<MetricSnapshot> more = new ArrayList<>(Metrics.ofKeys(status, ring));
+    more.addAll(
+        Metrics.ofGuards(
+            List.of(GuardPolicy.of("device-1", erasing), GuardPolicy.of("device-2", keeping))));
+    more.addAll(
+        ExpiryMetrics.ofCa(
+            new ExpiryMetrics.CaDates(Map.of("ca", 9L), Map.of("ca", 1L), Map.of("ca", 2L))));
+    more.addAll(ExpiryMetrics.ofTokens(List.of(new TokenView("graphs", "desk", "", "read", 1, 5))));
+    more.addAll(
+        ExpiryMetrics.ofDelegations(
+            List.of(delegation(DelegationView.ACTIVE), delegation(DelegationView.REVOKED))));
+    return text(status, more);
+  }
+
+  private static DelegationView delegation(String state) {
+    return new DelegationView(
+        state, "plain", "ada", List.of("ben"), 1, 0, 7, List.of(), 0, state, "", "");
+  }
+
+  @Test
+  void exposesEveryMetricAndLabelOfTheShippedAlertsAndDashboard() throws IOException {
+    String scrape = everything();
+    Predicate<String> own = name -> !name.startsWith(MonitoringFiles.SERVICE);
+
+    assertThat(MonitoringFiles.missingFrom(scrape, own)).isEmpty();
+    assertThat(MonitoringFiles.missingFrom(scrape.replace("key_margin", "margin"), own))
+        .contains("countersign_key_margin");
+    assertThat(MonitoringFiles.missingFrom(scrape.replace("severity=", "level="), own))
+        .contains("severity of countersign_device_alarms_total");
+    assertThat(MonitoringFiles.missingFrom(scrape.replace("party=", "name="), own))
+        .anyMatch(missing -> missing.startsWith("party in "));
+  }
+
+  @Test
+  void showsTheLimitsOfGuardsAndOnlyTheEndsThatLieAhead() {
+    assertThat(everything().lines())
+        .contains(
+            "countersign_coordinator_halted 1.0",
+            "countersign_source_silence_seconds{node=\"amber\",source=\"pulse\"} 1.5",
+            "countersign_device_disarm_after_seconds{node=\"device-2\"} 10.0",
+            "countersign_device_erase_after_seconds{node=\"device-1\"} 259200.0",
+            "countersign_key_approver_margin{device=\"device-1\",key=\"main\"} -2.0",
+            "countersign_crl_next_update_seconds{key=\"ca\"} 2.0",
+            "countersign_delegation_not_after_seconds{id=\"active\",principal=\"ada\"} 7.0")
+        .noneMatch(line -> line.contains("erase_after_seconds{node=\"device-2"))
+        .noneMatch(line -> line.contains("id=\"revoked"));
   }
 
   @Test

@@ -79,6 +79,9 @@ class TokenApiTest {
     json(api.send("/v1/tokens", body("brief", token("4"), "read"), ""));
     assertThat(api.stranger("GET", "/v1/status", "", token("4")).statusCode()).isEqualTo(200);
 
+    assertThat(api.stranger("GET", "/v1/metrics", "", token("4")).body())
+        .contains("countersign_token_not_after_seconds{requester=\"operator\",token=\"brief\"}");
+
     json(api.send("/v1/tokens/brief/end", "{}", ""));
 
     assertThat(api.send("/v1/tokens", "", "").body()).doesNotContain("brief");

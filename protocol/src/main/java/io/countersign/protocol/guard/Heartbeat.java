@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,6 +203,19 @@ public final class Heartbeat {
   public Duration runningSilence(State state, Reading now) {
     Duration paused = Reading.notNegative(now.since(state.last()).minus(LONGEST_STEP));
     return Reading.notNegative(silence(state, now).minus(state.away().excused()).minus(paused));
+  }
+
+  /**
+   * Returns the boot-clock time of each source's last heartbeat. For a source not heard yet, it is
+   * the time from which the machine listens.
+   */
+  public Map<String, Duration> lastHeard(State state) {
+    Map<String, Duration> times = new TreeMap<>();
+    for (String source : policy.sources()) {
+      HeardSource heard = state.heard().get(source);
+      times.put(source, heard == null ? state.base().boot() : heard.at());
+    }
+    return times;
   }
 
   /** Returns the boot-clock time until which the device is armed, or empty if it is not armed. */

@@ -265,6 +265,32 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
+   * Asks a guarded device when it last heard each heartbeat source, for monitoring. Sent only if
+   * the record is of version 3.
+   */
+  record AskSources() implements DeviceProtocol {}
+
+  /** The reply to {@link AskSources}. No decision depends on it. */
+  record Sources(List<SourceSilence> sources) implements DeviceProtocol {
+    private static final int MAX_SOURCES = 256;
+
+    public Sources {
+      sources = sources.stream().limit(MAX_SOURCES).toList();
+    }
+  }
+
+  /**
+   * One heartbeat source of a device.
+   *
+   * @param millis time since its last accepted heartbeat, or since the guard began to listen
+   */
+  record SourceSilence(String source, long millis) {
+    public SourceSilence {
+      source = Refusal.shown(source, DeviceState.MAX_TEXT);
+    }
+  }
+
+  /**
    * Gives the device its agents' answers for a request, as they arrive and again before {@link
    * Prepare}. The device keeps them in memory, and replies with {@link Unlocking}.
    *

@@ -27,6 +27,7 @@ public sealed interface ServerProtocol extends WireMessage {
       return message instanceof DeviceProtocol.Probe
           || message instanceof DeviceProtocol.Heads
           || message instanceof DeviceProtocol.AskLocks
+          || message instanceof DeviceProtocol.AskSources
           || message instanceof DeviceProtocol.NextRecord;
     }
 

@@ -88,6 +88,8 @@ final class Messages {
                 List.of("d.e.f"),
                 List.of(new UnlockAnswer("ann", HEADER, filled(91, 3), filled(80, 4)))),
             new DeviceProtocol.Relock(REQUEST),
+            new DeviceProtocol.AskSources(),
+            new DeviceProtocol.Sources(List.of(new DeviceProtocol.SourceSilence("pulse", 700))),
             new AgentProtocol.AskAnswer(REQUEST, "ann", "amber", "a.b.c", "d.e.f", "g.h.i"),
             new AgentProtocol.Answered(
                 REQUEST, "amber", new UnlockAnswer("ann", HEADER, filled(91, 3), filled(80, 4))),

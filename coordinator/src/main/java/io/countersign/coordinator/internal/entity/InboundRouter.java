@@ -45,6 +45,8 @@ public record InboundRouter(
       monitor.tell(new HealthMonitor.Answered(from, message));
     } else if (message instanceof DeviceProtocol.Locks locks) {
       monitor.tell(new HealthMonitor.LocksReported(from, locks));
+    } else if (message instanceof DeviceProtocol.Sources sources) {
+      monitor.tell(new HealthMonitor.SourcesReported(from, sources));
     } else if (message instanceof DeviceProtocol.HeadTold told) {
       onHead(from, told.head());
     } else if (message instanceof AgentProtocol.AgentHeadTold told) {

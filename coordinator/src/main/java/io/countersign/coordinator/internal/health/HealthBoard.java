@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.health;
 
 import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ public final class HealthBoard {
   private volatile Health latest = Health.NOTHING;
   private volatile LatencyEstimator latencies = LatencyEstimator.UNKNOWN;
   private volatile Map<String, Instant> headsReported = Map.of();
+  private volatile Map<String, DeviceProtocol.Sources> sources = Map.of();
 
   public Health latest() {
     return latest;
@@ -44,6 +46,16 @@ public final class HealthBoard {
   /** Notes that a node reported its log head. Only {@code HealthMonitor} calls this. */
   public void headReported(String node, Instant now) {
     headsReported = With.entry(headsReported, node, now);
+  }
+
+  /** Returns each device's latest report of its heartbeat sources. */
+  public Map<String, DeviceProtocol.Sources> sources() {
+    return sources;
+  }
+
+  /** Stores such a report. Only {@code HealthMonitor} calls this. */
+  public void sourcesReported(String device, DeviceProtocol.Sources report) {
+    sources = With.entry(sources, device, report);
   }
 
   /** Marks this coordinator as the active one. */

@@ -12,6 +12,7 @@ import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.health.LogHeads;
 import io.countersign.coordinator.internal.health.ProbeTracker;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.log.LogHead;
@@ -76,6 +77,9 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
 
   /** A device reported its locked shares. */
   public record LocksReported(String device, DeviceProtocol.Locks locks) implements Message {}
+
+  /** A device reported the silence of its heartbeat sources. */
+  public record SourcesReported(String device, DeviceProtocol.Sources sources) implements Message {}
 
   /** A node reported its log head. */
   public record HeadReported(String from, HeadStatement head) implements Message {}
@@ -171,6 +175,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Heard.class, this::onHeard)
         .onMessage(LocksReported.class, this::onLocksReported)
+        .onMessage(SourcesReported.class, this::onSourcesReported)
         .onMessage(HeadReported.class, this::onHeadReported)
         .onMessage(ServerReported.class, this::onServerReported)
         .onMessage(ServerHalted.class, this::onServerHalted)
@@ -202,6 +207,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     }
     if (probe % PROBES_PER_HEADS == 1) {
       tellHeads();
+      askSources();
     } else {
       working.keySet().forEach(this::askForHead);
     }
@@ -225,6 +231,17 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     for (Ring.Party node : ring.inForce(Role.AGENTS)) {
       var told = new AgentProtocol.AgentHeads(heads.forNode(node.name(), probe));
       channel.tell(new SecureChannel.Send(node.name(), told));
+    }
+  }
+
+  private void askSources() {
+    if (ring.formatVersion() < AccessPolicy.RECORD_VERSION) {
+      return;
+    }
+    for (Ring.Party device : ring.inForce(Role.DEVICE)) {
+      if (ring.guard(device.name()).isPresent() && answers.isPresent(device.name())) {
+        channel.tell(new SecureChannel.Send(device.name(), new DeviceProtocol.AskSources()));
+      }
     }
   }
 
@@ -254,6 +271,13 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     if (isDevice(message.device())) {
       answers.locksReported(message.device(), message.locks());
       publish(false);
+    }
+    return this;
+  }
+
+  private Behavior<Message> onSourcesReported(SourcesReported message) {
+    if (isDevice(message.device())) {
+      board.sourcesReported(message.device(), message.sources());
     }
     return this;
   }

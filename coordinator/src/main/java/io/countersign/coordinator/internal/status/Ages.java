@@ -3,10 +3,12 @@ package io.countersign.coordinator.internal.status;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +47,30 @@ final class Ages {
         answer.map(at -> millis(at, now)).orElse(-1L),
         head.map(at -> millis(at, now)).orElse(-1L),
         beats);
+  }
+
+  /**
+   * Returns what reachable devices reported of their unrevoked sources. The names are the record's,
+   * so a device can neither invent nor repeat one.
+   */
+  static List<CountsView.SourceAge> ofSources(Ring ring, HealthBoard board) {
+    List<CountsView.SourceAge> ages = new ArrayList<>();
+    board
+        .sources()
+        .forEach(
+            (device, report) -> {
+              if (board.latest().device(device).filter(Health.Device::reachable).isEmpty()) {
+                return;
+              }
+              for (String source : ring.guard(device).map(GuardPolicy::sources).orElse(List.of())) {
+                report.sources().stream()
+                    .filter(one -> one.source().equals(source) && !ring.revokes(source))
+                    .findFirst()
+                    .map(one -> new CountsView.SourceAge(device, source, Math.max(0, one.millis())))
+                    .ifPresent(ages::add);
+              }
+            });
+    return ages;
   }
 
   /** Returns the TLS certificate expiry of each unrevoked party, in seconds since 1970. */

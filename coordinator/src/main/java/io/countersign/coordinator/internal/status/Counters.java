@@ -135,7 +135,8 @@ public final class Counters {
         copiesWaiting,
         Ages.of(ring, board, now),
         Ages.certificates(ring),
-        ring.record().cards());
+        ring.record().cards(),
+        Ages.ofSources(ring, board));
   }
 
   private static CountsView.Culprit culprit(Map.Entry<String, Long> entry) {

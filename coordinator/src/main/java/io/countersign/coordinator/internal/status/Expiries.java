@@ -32,12 +32,17 @@ public record Expiries(long time, List<Expiry> expiries) {
     Ages.certificates(ring).forEach((name, end) -> all.add(new Expiry("tls", name, end)));
     authorities.forEach((name, end) -> all.add(new Expiry("ca", name, end)));
     delegations.stream()
-        .filter(one -> !one.kind().equals(DelegationView.ROLE) && IN_FORCE.contains(one.state()))
+        .filter(Expiries::hasEndAhead)
         .forEach(one -> all.add(new Expiry("delegation", one.text(), one.until())));
     all.sort(
         Comparator.comparingLong(Expiry::notAfter)
             .thenComparing(Expiry::kind)
             .thenComparing(Expiry::name));
     return new Expiries(now.getEpochSecond(), List.copyOf(all));
+  }
+
+  /** Returns true for a delegation that is in force or will be. A role has no end. */
+  public static boolean hasEndAhead(DelegationView one) {
+    return !one.kind().equals(DelegationView.ROLE) && IN_FORCE.contains(one.state());
   }
 }

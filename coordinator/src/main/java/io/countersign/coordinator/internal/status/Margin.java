@@ -3,8 +3,10 @@ package io.countersign.coordinator.internal.status;
 import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.Roster;
 import io.countersign.protocol.thresholdrsa.SigningMode;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,6 +23,26 @@ public record Margin(String key, int epoch, int spare, List<String> needed) {
         .filter(key -> !key.deleted())
         .map(key -> of(status, ring, key))
         .toList();
+  }
+
+  /**
+   * The approvers that a device can lose and still sign with a key.
+   *
+   * @param spare valid approvers beyond the quorum; negative if the device has no quorum
+   */
+  public record Approvers(String key, String device, int spare) {}
+
+  /** Returns an entry for each unrevoked device of each key that is not deleted. */
+  public static List<Approvers> ofApprovers(StatusView status, Ring ring) {
+    List<Approvers> all = new ArrayList<>();
+    for (Ring.Party party : ring.inForce(Role.DEVICE)) {
+      String device = party.name();
+      for (Ring.KeySet key : ring.keysOf(device)) {
+        int spare = approvers(status, ring, key, device, "") - ring.quorum(key, device);
+        all.add(new Approvers(key.name(), device, spare));
+      }
+    }
+    return all;
   }
 
   private static Margin of(StatusView status, Ring ring, Ring.KeySet key) {

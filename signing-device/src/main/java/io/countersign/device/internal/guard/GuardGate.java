@@ -5,9 +5,11 @@ import io.countersign.device.Gate;
 import io.countersign.device.ThreatEvent;
 import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.wire.DeviceProtocol.AlarmCount;
+import io.countersign.protocol.wire.DeviceProtocol.SourceSilence;
 import io.countersign.protocol.wire.Refusal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,6 +27,9 @@ public final class GuardGate implements Gate {
 
   /** Boot-clock time at which enough heartbeat sources were last heard. */
   private volatile Duration heard;
+
+  /** Boot-clock time at which each source was last heard. */
+  private volatile Map<String, Duration> sources = Map.of();
 
   /** Expiry of the satellites' permission; unlimited without satellites. */
   private volatile Duration satellites = FOR_EVER;
@@ -121,6 +126,19 @@ public final class GuardGate implements Gate {
   @Override
   public long silentMillis() {
     return Math.max(0, clock.get().boot().minus(heard).toMillis());
+  }
+
+  @Override
+  public List<SourceSilence> sources() {
+    Duration now = clock.get().boot();
+    return sources.entrySet().stream()
+        .map(one -> new SourceSilence(one.getKey(), now.minus(one.getValue()).toMillis()))
+        .toList();
+  }
+
+  /** Records the time at which each heartbeat source was last heard. */
+  public void heardEach(Map<String, Duration> moments) {
+    sources = Map.copyOf(moments);
   }
 
   /** Records the time at which enough heartbeat sources were heard. */

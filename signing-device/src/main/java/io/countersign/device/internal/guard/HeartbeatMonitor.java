@@ -186,6 +186,11 @@ public final class HeartbeatMonitor {
     return armedUntil().map(end -> end.minus(heartbeat.policy().disarmAfter()));
   }
 
+  /** Returns {@link Heartbeat#lastHeard}. */
+  public Map<String, Duration> lastHeard() {
+    return heartbeat.lastHeard(state);
+  }
+
   /** Returns the state to save for the next incarnation. */
   public Mark mark(Reading now) {
     return heartbeat.mark(state, now);

@@ -19,6 +19,7 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.testing.MonitoringFiles;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.audit.AuditSettings;
 import io.countersign.service.internal.http.ServiceApi;
@@ -233,8 +234,11 @@ class ServiceApiTest {
     try {
       assertThat(field(call("encrypt", ""), "code")).isEqualTo("stopped");
       assertThat(send(to("/v1/health")).statusCode()).isEqualTo(503);
-      assertThat(new String(send(to("/v1/metrics")).body(), UTF_8))
-          .contains("countersign_service_state{state=\"stopped\"} 1");
+      String scrape = new String(send(to("/v1/metrics")).body(), UTF_8);
+      assertThat(scrape).contains("countersign_service_state{state=\"stopped\"} 1");
+      assertThat(
+              MonitoringFiles.missingFrom(scrape, name -> name.startsWith(MonitoringFiles.SERVICE)))
+          .isEmpty();
     } finally {
       controls.start("ada");
     }

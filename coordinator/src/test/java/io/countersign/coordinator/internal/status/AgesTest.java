@@ -1,0 +1,90 @@
+package io.countersign.coordinator.internal.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.coordinator.CountsView;
+import io.countersign.coordinator.internal.health.Health;
+import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord.PartyEntry;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.testing.RingForge;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.DeviceProtocol.SourceSilence;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class AgesTest {
+  private static final String DEVICE = "device-1";
+  private static final String SOURCE = TestRing.VISITOR;
+
+  private static Ring guarded() {
+    RingForge forge = new RingForge(TestRing.of(2, 3, 2, 2));
+    HeartbeatPolicy policy =
+        new HeartbeatPolicy(1, List.of(SOURCE), Duration.ofSeconds(5), HeartbeatPolicy.NEVER);
+    return forge.open(
+        forge.withGuards(
+            parties -> parties.stream().map(p -> p.name().equals(SOURCE) ? source(p) : p).toList(),
+            List.of(GuardPolicy.of(DEVICE, policy))));
+  }
+
+  private static PartyEntry source(PartyEntry p) {
+    return new PartyEntry(
+        p.name(),
+        Role.HEARTBEAT.label(),
+        "127.0.0.1:9",
+        p.identity(),
+        p.agreement(),
+        p.tls(),
+        p.formerTls(),
+        p.revoked());
+  }
+
+  private static Health health(boolean reachable) {
+    var state =
+        new DeviceProtocol.DeviceState(
+            1,
+            DEVICE,
+            List.of(),
+            "",
+            true,
+            0,
+            Octets.EMPTY,
+            0,
+            Octets.EMPTY,
+            0,
+            0,
+            0,
+            0,
+            List.of(),
+            List.of());
+    var device = new Health.Device(reachable, false, Instant.EPOCH, Instant.EPOCH, state);
+    return new Health(Map.of(DEVICE, device), Map.of(), Map.of(), Map.of());
+  }
+
+  @Test
+  void showsEachSourceOfTheRecordOnceWhileItsDeviceAnswers() {
+    Ring ring = guarded();
+    HealthBoard board = new HealthBoard();
+    board.sourcesReported(
+        DEVICE,
+        new DeviceProtocol.Sources(
+            List.of(
+                new SourceSilence("invented", 1),
+                new SourceSilence(SOURCE, 700),
+                new SourceSilence(SOURCE, 2))));
+
+    board.write(health(true));
+    assertThat(Ages.ofSources(ring, board))
+        .containsExactly(new CountsView.SourceAge(DEVICE, SOURCE, 700));
+    board.write(health(false));
+    assertThat(Ages.ofSources(ring, board)).isEmpty();
+  }
+}
