@@ -15,6 +15,11 @@ for jar in "$unpacked/jca/countersign-jca.jar" "$work/deb/usr/lib/countersign/jc
 done
 
 java "$root/deploy/src/test/java/io/countersign/deploy/manual/Links.java" "$unpacked" || fail "the manual in the package has broken links"
+for file in alerts.yml prometheus.yml dashboard.json; do
+  for copy in "$unpacked" "$work/deb/usr/lib/countersign"; do
+    cmp -s "$copy/docs/monitoring/$file" "$root/deploy/docs/monitoring/$file" || fail "$copy lacks docs/monitoring/$file"
+  done
+done
 for page in countersign countersign-sign countersign-admin-renew; do
   [ -s "$work/deb/usr/share/man/man1/$page.1.gz" ] || fail "the Debian package has no manual page $page"
 done
