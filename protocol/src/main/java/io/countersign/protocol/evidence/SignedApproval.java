@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
@@ -22,6 +23,21 @@ public record SignedApproval(Jws jws, Approval approval) {
 
   /** A cache of recently parsed approvals, not verified. */
   private static final Memo<String, SignedApproval> READ = new Memo<>(509, SignedApproval::read);
+
+  /** A cache of the fields of version 2, by payload. */
+  private static final Memo<Octets, Optional<ApprovalV2>> EXTENSIONS =
+      new Memo<>(509, payload -> ApprovalV2.of(payload.toByteArray()));
+
+  /** A cache of signature checks. The signer's right to approve is still checked on every call. */
+  private static final Memo<Claim, Jws> VERIFIED = new Memo<>(509, Claim::verify);
+
+  /** An approval and the card that supposedly signed it: the cache key. */
+  private record Claim(Jws jws, Ring.Agent signer) {
+    Jws verify() {
+      jws.verify("RS256", signer.serial(), signer::verify, "approval:signature");
+      return jws;
+    }
+  }
 
   /** Signs with a card's RSA user key. */
   public static SignedApproval sign(Approval approval, String agentSerial, Jws.Signer card) {
@@ -55,7 +71,7 @@ public record SignedApproval(Jws jws, Approval approval) {
   private static SignedApproval read(String text) {
     Jws jws = Jws.parse(text, Approval.TYPE, Via.MAX_CARRIER_CHARS);
     byte[] payload = jws.payload().toByteArray();
-    Optional<ApprovalV2> extension = ApprovalV2.of(payload);
+    Optional<ApprovalV2> extension = EXTENSIONS.of(jws.payload());
     extension.map(ApprovalV2::via).orElse(Via.NONE).requireLength(jws, MAX_CHARS);
     return new SignedApproval(
         jws,
@@ -124,7 +140,7 @@ public record SignedApproval(Jws jws, Approval approval) {
   }
 
   private Optional<ApprovalV2> extension() {
-    return ApprovalV2.of(jws.payload().toByteArray());
+    return EXTENSIONS.of(jws.payload());
   }
 
   /**
@@ -173,7 +189,7 @@ public record SignedApproval(Jws jws, Approval approval) {
                             + device.name()));
     // Verify before the remaining checks: until here, anyone could have written it.
     Via via = read.via();
-    via.verifyCarrier(jws, agent, ring, "approval:signature");
+    VERIFIED.of(new Claim(jws, via.signer(agent, ring)));
     Quorum quorum = Quorum.of(ring, asked, device.name());
     quorum.requireEntitled(agent);
     if (read.extension().isPresent() && ring.formatVersion() < AccessPolicy.RECORD_VERSION) {

@@ -10,6 +10,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,54 @@ class SignedEvidenceTest {
     assertRefused(
         "approval:signature", () -> verifiedApproval(approval(a -> with(a, "agent", "agent-1-2"))));
     assertRefused("approval:signature", () -> verifiedApproval(byCard("agent-1-2")));
+  }
+
+  @Test
+  void aVerifiedApprovalVouchesForNoOtherTextOrCard() {
+    String good = approval(a -> a);
+    verifiedApproval(good);
+    int dot = good.lastIndexOf('.');
+    String changed =
+        good.substring(0, dot + 1)
+            + (good.charAt(dot + 1) == 'A' ? 'B' : 'A')
+            + good.substring(dot + 2);
+    assertRefused("approval:signature", () -> verifiedApproval(changed));
+    String longer =
+        approval(
+            a ->
+                new Approval(
+                    a.v(),
+                    a.request(),
+                    a.device(),
+                    a.deviceSerial(),
+                    a.digest(),
+                    a.key(),
+                    a.purpose(),
+                    a.agent(),
+                    a.issued(),
+                    a.expires() + 1));
+    String mixed = longer.substring(0, longer.lastIndexOf('.')) + good.substring(dot);
+    assertRefused("approval:signature", () -> verifiedApproval(mixed));
+
+    RingForge forge = new RingForge(RING);
+    Map<String, String> swap = Map.of("agent-1-1", "agent-1-2", "agent-1-2", "agent-1-1");
+    Ring otherCard =
+        forge.open(
+            forge.withAgents(
+                agents ->
+                    Rings.change(
+                        agents,
+                        a -> swap.containsKey(a.name()),
+                        a ->
+                            Rings.agent(
+                                a,
+                                swap.getOrDefault(a.name(), ""),
+                                a.device(),
+                                a.node(),
+                                a.userKey()))));
+    assertRefused(
+        "approval:signature", () -> SignedApproval.verified(good, REQUEST, otherCard, DEVICE, NOW));
+    verifiedApproval(good);
   }
 
   @Test

@@ -74,13 +74,17 @@ public record Via(String certificate, List<String> statements) {
    * @param principal the approver that it names
    */
   public void verifyCarrier(Jws carrier, Ring.Agent principal, Ring ring, String check) {
-    Ring.Agent signer =
-        acting(principal.name())
-            .filter(Acting::isPlain)
-            .map(plain -> plain.signers().get(0))
-            .map(delegate -> Checks.card(ring, delegate.name(), delegate.serial()))
-            .orElse(principal);
+    Ring.Agent signer = signer(principal, ring);
     carrier.verify("RS256", signer.serial(), signer::verify, check);
+  }
+
+  /** Returns the agent whose card must have signed the approval or dissent that has this proof. */
+  public Ring.Agent signer(Ring.Agent principal, Ring ring) {
+    return acting(principal.name())
+        .filter(Acting::isPlain)
+        .map(plain -> plain.signers().get(0))
+        .map(delegate -> Checks.card(ring, delegate.name(), delegate.serial()))
+        .orElse(principal);
   }
 
   /**
