@@ -34,7 +34,13 @@ import java.util.stream.IntStream;
  * any machine of the requester that has the latter can resume.
  */
 public final class Batches {
-  private static final int AT_ONCE = 8;
+  /** Entries in progress. Nodes batch their messages and syncs only if there are many. */
+  private static final int MOST_AT_ONCE = 64;
+
+  private static final int LEAST_AT_ONCE = 8;
+
+  /** Each entry in progress takes a connection, whose handshake pays only over several entries. */
+  private static final int ENTRIES_PER_CONNECTION = 8;
 
   /** An approved batch needs no people, so each entry gets at least this long. */
   private static final Duration ENTRY_WAIT = Duration.ofSeconds(15);
@@ -51,6 +57,12 @@ public final class Batches {
     public boolean allSigned() {
       return uses.stream().allMatch(use -> use.filter(Answer::isSigned).isPresent());
     }
+  }
+
+  /** Receives the answers for a batch's entries, in order, on the thread that runs the batch. */
+  @FunctionalInterface
+  public interface Listener {
+    void answered(int slot, Answer use) throws InterruptedException;
   }
 
   /**
@@ -108,6 +120,18 @@ public final class Batches {
       Duration wait,
       Consumer<Answer> seen)
       throws InterruptedException {
+    return run(access, parent, items, wait, seen, (slot, use) -> {});
+  }
+
+  /** Does the same, and hands over each entry's answer while later ones are being signed. */
+  public static Result run(
+      RingAccess access,
+      SignedRequest parent,
+      List<ToBeSigned> items,
+      Duration wait,
+      Consumer<Answer> seen,
+      Listener each)
+      throws InterruptedException {
     Mandate mandate;
     try {
       mandate = Mandate.of(parent, list(items));
@@ -123,11 +147,11 @@ public final class Batches {
       return new Result(batch, Collections.nCopies(items.size(), Optional.empty()));
     }
     Entries entries = new Entries(access, mandate, batch, deadline, new AtomicBoolean());
-    List<Callable<Optional<Answer>>> calls =
+    List<Callable<Answer>> calls =
         IntStream.range(0, items.size())
-            .<Callable<Optional<Answer>>>mapToObj(slot -> () -> entries.sign(slot, items.get(slot)))
+            .<Callable<Answer>>mapToObj(slot -> () -> entries.sign(slot, items.get(slot)))
             .toList();
-    return new Result(batch, all(calls));
+    return new Result(batch, all(calls, each));
   }
 
   /**
@@ -137,23 +161,23 @@ public final class Batches {
    */
   private record Entries(
       RingAccess access, Mandate mandate, Answer batch, Instant deadline, AtomicBoolean stalled) {
-    Optional<Answer> sign(int slot, ToBeSigned item) throws InterruptedException {
+    Answer sign(int slot, ToBeSigned item) throws InterruptedException {
       SignedRequest use = access.pending().sign(request(slot, item));
       Duration left = Duration.between(Instant.now(), deadline);
       Duration wait = stalled.get() ? Duration.ZERO : Collections.max(List.of(left, ENTRY_WAIT));
-      Map<String, Object> fields = Map.of("mandate", mandate.parent().id().hex(), "slot", slot);
+      String id = mandate.parent().id().hex();
       try {
-        Answer answer = access.submitter().send(use, item.content(), fields, wait, seen -> {});
+        Answer answer = access.submitter().sendEntry(use, item.content(), id, slot, wait);
         if (!answer.status().hasEnded()) {
           stalled.set(true);
         }
-        return Optional.of(answer);
+        return answer;
       } catch (ClientException e) {
         if (e.status() != MandateSupport.REFUSED) {
           stalled.set(true);
           throw e;
         }
-        return Optional.of(rejected(use, String.valueOf(e.getMessage())));
+        return rejected(use, String.valueOf(e.getMessage()));
       }
     }
 
@@ -190,12 +214,17 @@ public final class Batches {
     }
   }
 
-  private static <T> List<T> all(List<Callable<T>> calls) throws InterruptedException {
-    ExecutorService threads = Executors.newFixedThreadPool(Math.min(AT_ONCE, calls.size()));
+  private static List<Optional<Answer>> all(List<Callable<Answer>> calls, Listener each)
+      throws InterruptedException {
+    int atOnce =
+        Math.max(LEAST_AT_ONCE, Math.min(MOST_AT_ONCE, calls.size() / ENTRIES_PER_CONNECTION));
+    ExecutorService threads = Executors.newFixedThreadPool(atOnce);
     try {
-      List<T> results = new ArrayList<>();
-      for (Future<T> result : calls.stream().map(threads::submit).toList()) {
-        results.add(result.get());
+      List<Optional<Answer>> results = new ArrayList<>();
+      for (Future<Answer> result : calls.stream().map(threads::submit).toList()) {
+        Answer use = result.get();
+        each.answered(results.size(), use);
+        results.add(Optional.of(use));
       }
       return results;
     } catch (ExecutionException e) {

@@ -59,11 +59,17 @@ public final class RequestPoller<V> {
   /** Submits the request, and returns its last known status. A signature in it is unverified. */
   public V run(SignedRequest request, Optional<Octets> document, Duration wait)
       throws InterruptedException {
+    return run(request, document, wait, FIRST_WAIT);
+  }
+
+  /** As {@link #run}, where the coordinator may hold its first answer for this long. */
+  V run(SignedRequest request, Optional<Octets> document, Duration wait, Duration held)
+      throws InterruptedException {
     Instant deadline = clock.instant().plus(wait);
     Instant submitDeadline = clock.instant().plus(submitTimeout(wait));
     Octets content =
         request.request().form().equals(SigningRequest.FORM_CONTENT) ? document.orElse(null) : null;
-    Duration firstWait = wait.compareTo(FIRST_WAIT) < 0 ? Duration.ZERO : FIRST_WAIT;
+    Duration firstWait = wait.compareTo(held) < 0 ? Duration.ZERO : held;
     return await(submit(request.jws().text(), content, firstWait, submitDeadline), deadline);
   }
 

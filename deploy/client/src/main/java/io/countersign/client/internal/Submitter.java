@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits signed requests and follows them. Every call is idempotent. */
 public final class Submitter {
+  private static final Duration ENTRY_HELD = Duration.ofSeconds(10);
+
   private final Coordinators coordinators;
   private final PendingRequests pending;
   private final Clock clock;
@@ -56,6 +58,14 @@ public final class Submitter {
       throws InterruptedException {
     return new RequestPoller<>(new Calls(coordinators, fields), clock, seen)
         .run(request, content, wait);
+  }
+
+  /** Submits an entry of an approved batch. Nobody watches it, so one call usually does. */
+  Answer sendEntry(
+      SignedRequest use, Optional<Octets> content, String batch, int slot, Duration wait)
+      throws InterruptedException {
+    Calls calls = new Calls(coordinators, Map.of("mandate", batch, "slot", slot));
+    return new RequestPoller<>(calls, clock, seen -> {}).run(use, content, wait, ENTRY_HELD);
   }
 
   /** Returns the state of an accepted request when it ends or the wait is over. */

@@ -59,7 +59,8 @@ record RawJob(Session session, String key, String name, ToBeSigned document, Sig
 
   @Override
   public void attach(Prepared prepared, SigningOutcome.Signed signed) throws InterruptedException {
-    if (!isSignature(signed.signature())) {
+    // The signature is verified for what was prepared, which a pending file may have supplied.
+    if (!prepared.toBeSigned().equals(document) && !isSignature(signed.signature())) {
       throw new CommandFailure(
           ExitCode.INTEGRITY, "the .pending file is not for " + name + ": delete it to ask again");
     }

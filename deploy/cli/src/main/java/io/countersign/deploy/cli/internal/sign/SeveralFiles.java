@@ -4,6 +4,7 @@ import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Batches;
 import io.countersign.client.internal.FrozenRequest;
 import io.countersign.client.internal.Prepared;
@@ -21,7 +22,6 @@ import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.SigningOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -85,6 +85,7 @@ final class SeveralFiles {
     FrozenRequest frozen = freeze();
     List<ToBeSigned> entries = frozen.items().stream().map(Prepared::toBeSigned).toList();
     RequestProgress progress = new RequestProgress(Console::say);
+    List<FileResult> results = new ArrayList<>();
     Batches.Result batch;
     try {
       batch =
@@ -93,27 +94,13 @@ final class SeveralFiles {
               frozen.request(),
               entries,
               options.waitTime(),
-              seen -> progress.accept(FrozenSigning.view(seen)));
+              seen -> progress.accept(FrozenSigning.view(seen)),
+              (slot, use) -> results.add(deliver(frozen, slot, use)));
     } catch (ClientException e) {
       throw frozen.rejected(e);
     }
-    RSAPublicKey publicKey = session.key(key).publicKey();
-    List<FileResult> results = new ArrayList<>();
-    for (int i = 0; i < jobs.size(); i++) {
-      FileJob job = jobs.get(i);
-      Prepared prepared = frozen.items().get(i);
-      SigningOutcome outcome =
-          FrozenSigning.outcome(
-              batch.uses().get(i).orElse(batch.parent()), publicKey, prepared.toBeSigned());
-      results.add(
-          result(
-              job,
-              () -> {
-                if (outcome instanceof SigningOutcome.Signed signed) {
-                  job.attach(prepared, signed);
-                }
-                return outcome;
-              }));
+    for (int slot = results.size(); slot < jobs.size(); slot++) {
+      results.add(deliver(frozen, slot, batch.parent())); // The batch is not approved.
     }
     if (results.stream()
         .allMatch(
@@ -123,6 +110,23 @@ final class SeveralFiles {
       frozen.file().ifPresent(file -> Console.say("the batch is kept in " + file));
     }
     return report(batch.parent().status().id(), results, json);
+  }
+
+  /** Writes the result for one file of a batch, if the answer is its signature. */
+  private FileResult deliver(FrozenRequest frozen, int slot, Answer answer)
+      throws InterruptedException {
+    FileJob job = jobs.get(slot);
+    Prepared prepared = frozen.items().get(slot);
+    SigningOutcome outcome =
+        FrozenSigning.outcome(answer, session.key(key).publicKey(), prepared.toBeSigned());
+    return result(
+        job,
+        () -> {
+          if (outcome instanceof SigningOutcome.Signed signed) {
+            job.attach(prepared, signed);
+          }
+          return outcome;
+        });
   }
 
   /** The batch's pending file is that of the first output. */
