@@ -13,6 +13,7 @@ import io.countersign.device.internal.admission.LockOutTracker;
 import io.countersign.device.internal.admission.SenderQuota;
 import io.countersign.device.internal.core.Input;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.BatchListReceiver;
 import io.countersign.protocol.internal.node.ContentReceiver;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
@@ -41,6 +42,7 @@ import java.util.Set;
  *   FromNet       total or sender quota hit refuse as busy
  *   FromNet       sender locked out         refuse as busy; probes are still answered
  *   FromNet       piece of a large CRL      keep it, and confirm it
+ *   FromNet       batch entry without list  add the list sent earlier, or refuse as busy
  *   FromNet       cannot be opened          report it to the core as unreadable
  *   FromNet       next configuration record pass it on, unless one is pending or sender is locked out
  *   RecordJudged                            accept another; an invalid one counts against its sender
@@ -70,6 +72,7 @@ final class DeviceFront {
   private final FairQueue<CoreMessage.Asked> waiting = new FairQueue<>();
   private final SenderQuota places;
   private final ContentReceiver largeContent;
+  private final BatchListReceiver lists = new BatchListReceiver();
   private int withCore;
   private boolean recordWithCore;
 
@@ -176,7 +179,12 @@ final class DeviceFront {
       if (opened.message() instanceof DeviceProtocol.NextRecord next) {
         forwardRecord(opened.from(), next);
       } else if (opened.message() instanceof DeviceProtocol message) {
-        forward(opened.from(), message, InboundBudget.cost(net.sealed()), now);
+        lists
+            .completed(opened.from(), message)
+            .ifPresentOrElse(
+                whole -> forward(opened.from(), whole, InboundBudget.cost(net.sealed()), now),
+                () ->
+                    send(opened.from(), refused(message, BatchListReceiver.lacking(setup.name()))));
       } else if (opened.message() instanceof TransferProtocol transfer) {
         largeContent
             .take(opened.from(), transfer, monotonic())

@@ -9,9 +9,11 @@ import io.countersign.device.internal.admission.SenderQuota;
 import io.countersign.device.internal.server.DeviceQueue;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.Probe;
 import io.countersign.protocol.wire.EnvelopeSealer;
 import io.countersign.protocol.wire.SealedEnvelope;
@@ -126,23 +128,7 @@ class SeveralSendersTest {
     List<String> answered = new ArrayList<>();
     TestProbe<CoreMessage> core = KIT.createTestProbe();
     TestProbe<String> sent = KIT.createTestProbe();
-    DeviceSetup setup =
-        new DeviceSetup(
-            "device-1",
-            RING.ring(),
-            RING.identity("device-1"),
-            RING.agreement("device-1"),
-            Bench.vault(1),
-            Bench.SAME_SHARES,
-            log,
-            (to, message) -> sent.ref().tell(to),
-            clock,
-            new SecureRandom(),
-            LIMITS,
-            Gate.ALWAYS,
-            next -> {});
-    ActorRef<DeviceFront.Message> front =
-        KIT.spawn(DeviceFront.frontOnly(setup, new InboundBudget(10_000_000), core.ref()));
+    ActorRef<DeviceFront.Message> front = front(log, core, sent);
     EnvelopeSealer his = sealer(MALLORY);
     int share = LIMITS.messagesInWork() / 2;
     for (int i = 1; i <= share + 1; i++) {
@@ -160,6 +146,56 @@ class SeveralSendersTest {
     }
     assertThat(answered).contains(ALICE);
     log.close();
+  }
+
+  @Test
+  void theFrontAddsOnlyTheListThatTheSameSenderSent() throws Exception {
+    GatedLogStore store = new GatedLogStore();
+    store.open();
+    TestProbe<CoreMessage> core = KIT.createTestProbe();
+    TestProbe<String> sent = KIT.createTestProbe();
+    try (DeviceLog log = store.newLog(1, clock)) {
+      ActorRef<DeviceFront.Message> front = front(log, core, sent);
+      EnvelopeSealer hers = sealer(ALICE);
+      Octets list = Octets.of(new byte[4096]);
+      front.tell(new DeviceFront.FromNet(hers.seal("device-1", entry(list, 0))));
+      front.tell(new DeviceFront.FromNet(sealer(BOB).seal("device-1", entry(Octets.EMPTY, 1))));
+      front.tell(new DeviceFront.FromNet(hers.seal("device-1", entry(Octets.EMPTY, 2))));
+
+      assertThat(core.expectMessageClass(CoreMessage.Asked.class).message())
+          .isEqualTo(entry(list, 0));
+      assertThat(core.expectMessageClass(CoreMessage.Asked.class).message())
+          .isEqualTo(entry(list, 2));
+      assertThat(sent.receiveMessage()).isEqualTo(BOB);
+    }
+  }
+
+  private static DeviceProtocol entry(Octets list, int slot) {
+    Octets id = Octets.of(new byte[32]);
+    var plan = new DeviceProtocol.Plan(1, "parallel", id, 0, 0, List.of(1, 2));
+    return new DeviceProtocol.PrepareUse(
+        new DeviceProtocol.Prepare(id, "a.b.c", null, plan, id, List.of()),
+        new Use("d.e.f", list, slot));
+  }
+
+  private ActorRef<DeviceFront.Message> front(
+      DeviceLog log, TestProbe<CoreMessage> core, TestProbe<String> sent) {
+    DeviceSetup setup =
+        new DeviceSetup(
+            "device-1",
+            RING.ring(),
+            RING.identity("device-1"),
+            RING.agreement("device-1"),
+            Bench.vault(1),
+            Bench.SAME_SHARES,
+            log,
+            (to, message) -> sent.ref().tell(to),
+            clock,
+            new SecureRandom(),
+            LIMITS,
+            Gate.ALWAYS,
+            next -> {});
+    return KIT.spawn(DeviceFront.frontOnly(setup, new InboundBudget(10_000_000), core.ref()));
   }
 
   private EnvelopeSealer sealer(String party) {

@@ -129,6 +129,15 @@ class MandateTest {
   }
 
   @Test
+  void aMandateThatWasReadTakesNoOtherContent() {
+    assertThat(Mandate.of(GRANT.parent(), GRANT.content()).terms()).isEqualTo(GRANT.terms());
+    byte[] changed = GRANT.content().toByteArray();
+    changed[changed.length - 2] ^= 1;
+    assertThatThrownBy(() -> Mandate.of(GRANT.parent(), Octets.of(changed)))
+        .hasMessageStartingWith("request:digest");
+  }
+
+  @Test
   void aLaterVersionSaysSo() {
     Octets later = TestMandates.content("{\"v\":2}");
     assertThatThrownBy(() -> Mandate.of(MAKE.parent(TestRing.MAIN, Grant.PURPOSE, later), later))

@@ -11,6 +11,7 @@ import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.BatchListSender;
 import io.countersign.protocol.internal.node.ContentSender;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
@@ -75,6 +76,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   private final Ring ring;
   private final NodeEndpoint endpoint;
   private final ContentSender largeContent = new ContentSender(this::transmit);
+  private final BatchListSender lists = new BatchListSender();
   private final InboundBudget intake;
   private final ActorRef<Notice> parent;
 
@@ -131,6 +133,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
       } else if (opened.message() instanceof TransferProtocol) {
         throw new WireException("wire:type", opened.from() + " sent content to a coordinator");
       } else {
+        lists.received(opened.from(), opened.message());
         parent.tell(new Arrived(opened.from(), opened.message()));
       }
     } catch (WireException e) {
@@ -164,7 +167,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
 
     Duration now = NodeClock.monotonic(clock);
     if (!ContentSender.isLarge(message.message())) {
-      transmit(message.to(), message.message());
+      transmit(message.to(), lists.shortened(message.to(), message.message()));
     } else if (versions.reads(message.to(), AccessPolicy.RECORD_VERSION)) {
       largeContent.send(message.to(), message.message(), now);
     } else {

@@ -76,7 +76,7 @@ public final class Mandate {
     synchronized (READ) {
       known = READ.get(parent.id());
     }
-    if (known != null && known.content.equals(content)) {
+    if (known != null && known.content.asBuffer().equals(content.asBuffer())) {
       return new Mandate(parent, known.content, known.terms, known.entries);
     }
     Mandate read = read(parent, content);

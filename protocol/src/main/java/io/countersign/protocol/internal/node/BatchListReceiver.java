@@ -1,0 +1,54 @@
+package io.countersign.protocol.internal.node;
+
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.Refusal;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Puts back the lists that a {@link BatchListSender} leaves out. It trusts nothing: a sender gets
+ * only what it sent itself, and the device checks the whole message as if it had arrived so. Not
+ * thread-safe.
+ */
+public final class BatchListReceiver {
+  static final int KEPT = 4;
+  static final String LACKING = "mandate:list";
+
+  private record Batch(String sender, String request) {}
+
+  private final Map<Batch, Octets> lists = new LinkedHashMap<>(2 * KEPT, 0.75f, true);
+
+  /** Returns the whole message, or empty if it needs a list that is not here. */
+  public Optional<DeviceProtocol> completed(String from, DeviceProtocol message) {
+    if (!(message instanceof DeviceProtocol.PrepareUse entry)) {
+      return Optional.of(message);
+    }
+    Use use = entry.use();
+    Batch batch = new Batch(from, use.parent());
+    int length = use.content().length();
+    if (length == 0) {
+      return Optional.ofNullable(lists.get(batch))
+          .map(list -> new Use(use.parent(), list, use.slot()))
+          .map(whole -> new DeviceProtocol.PrepareUse(entry.prepare(), whole));
+    }
+    if (length > BatchListSender.SHORT_BYTES
+        && length <= Mandate.MAX_BYTES
+        && use.parent().length() <= SignedRequest.MAX_CHARS) {
+      lists.put(batch, use.content());
+      if (lists.size() > KEPT) {
+        lists.remove(lists.keySet().iterator().next());
+      }
+    }
+    return Optional.of(message);
+  }
+
+  /** Returns the refusal for a message that cannot be completed. Its sender repeats it whole. */
+  public static Refusal lacking(String device) {
+    return Refusal.of(Refusal.Code.BUSY, LACKING, device + " needs the list of the batch again");
+  }
+}
