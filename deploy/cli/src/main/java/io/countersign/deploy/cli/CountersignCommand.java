@@ -51,7 +51,6 @@ import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.cli.internal.timestamp.TimestampCommands;
 import io.countersign.deploy.cli.internal.token.TokenCommands;
 import io.countersign.deploy.cli.internal.unlock.UnlockCommand;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,6 +135,11 @@ public final class CountersignCommand implements Runnable {
       new Group(
           "Get help", List.of(HelpCommand.class, CompletionCommand.class, ManPagesCommand.class));
 
+  /** Command lines that print the version or the list of commands. */
+  private static final List<List<String>> ABOUT_ROOT =
+      List.of(
+          List.of("--version"), List.of("-V"), List.of("--help"), List.of("-h"), List.of("help"));
+
   @SuppressWarnings("NullAway.Init") // Picocli injects it.
   @CommandLine.Spec
   private CommandLine.Model.CommandSpec spec;
@@ -147,30 +151,20 @@ public final class CountersignCommand implements Runnable {
    *     closed the pipe
    */
   public static int run(String... arguments) {
-    int exit = commandLine(arguments).execute(arguments);
-    if (exit == ExitCode.DONE.code() && Console.writeFailed() && !Console.isClosedPipe()) {
-      Console.say("countersign: the result could not be written to standard output");
-      return ExitCode.LOCAL.code();
-    }
-    return exit;
+    return Console.checked(commandLine(arguments).execute(arguments));
   }
 
   /**
    * Builds the picocli command line.
    *
    * @param arguments if they start with a built-in command's name, only that command is loaded,
-   *     because loading all of them takes half a second
+   *     because loading all of them takes most of a second. The list of commands needs none
    */
   public static CommandLine commandLine(String... arguments) {
     FailureHandler failing = new FailureHandler();
     CommandLine line = new CommandLine(new CountersignCommand());
-    Map<String, List<String>> headings = new LinkedHashMap<>();
-    for (Group group : groupsFor(List.of(arguments))) {
-      group.commands().forEach(line::addSubcommand);
-      headings.put(
-          group.heading(), group.commands().stream().map(CountersignCommand::name).toList());
-    }
-    HelpLayout.apply(line, headings);
+    commandsFor(List.of(arguments)).forEach(line::addSubcommand);
+    HelpLayout.apply(line, CountersignCommand::byHeading);
     return line
         // A file may be named '@x', and its content must not be read as options.
         .setExpandAtFiles(false)
@@ -184,27 +178,29 @@ public final class CountersignCommand implements Runnable {
         .setParameterExceptionHandler(failing);
   }
 
-  /**
-   * Returns only the built-in command that the first argument names, none for a lone {@code
-   * --version}, or else all commands.
-   */
-  private static List<Group> groupsFor(List<String> arguments) {
-    if (arguments.equals(List.of("--version"))) {
-      return List.of();
+  /** Returns the commands that these arguments can reach, or all if that is not obvious. */
+  private static List<Class<?>> commandsFor(List<String> arguments) {
+    if (ABOUT_ROOT.contains(arguments)) {
+      return List.of(HelpCommand.class);
     }
     String word = arguments.isEmpty() ? "" : arguments.get(0);
     for (Group group : GROUPS) {
       for (Class<?> command : group.commands()) {
         if (name(command).equals(word)) {
-          return List.of(new Group(group.heading(), List.of(command)));
+          return List.of(command);
         }
       }
     }
-    List<Group> all = new ArrayList<>(GROUPS);
+    return byHeading().values().stream().flatMap(List::stream).toList();
+  }
+
+  private static Map<String, List<Class<?>>> byHeading() {
+    Map<String, List<Class<?>>> all = new LinkedHashMap<>();
+    GROUPS.forEach(group -> all.put(group.heading(), group.commands()));
     for (CommandProvider provider : CommandProviders.load()) {
-      all.add(new Group(provider.heading(), provider.commands()));
+      all.put(provider.heading(), provider.commands());
     }
-    all.add(HELP);
+    all.put(HELP.heading(), HELP.commands());
     return all;
   }
 

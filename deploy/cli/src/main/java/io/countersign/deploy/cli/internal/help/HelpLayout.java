@@ -2,7 +2,9 @@ package io.countersign.deploy.cli.internal.help;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
@@ -15,13 +17,14 @@ public final class HelpLayout {
   /**
    * Applies the layout to a command line and all its subcommands.
    *
-   * @param groups the top-level command names by heading, in display order
+   * @param groups the classes of the top-level commands by heading, in display order. Only their
+   *     annotations are read, so they need not be subcommands of {@code root}
    */
-  public static void apply(CommandLine root, Map<String, List<String>> groups) {
+  public static void apply(CommandLine root, Supplier<Map<String, List<Class<?>>>> groups) {
     applyToTree(root);
     root.getCommandSpec().usageMessage().commandListHeading("");
     root.getHelpSectionMap()
-        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> commands(help, groups));
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> commands(groups.get()));
   }
 
   private static void applyToTree(CommandLine command) {
@@ -50,15 +53,17 @@ public final class HelpLayout {
     return paragraph.replaceAll("(.{1," + (width - 1) + "})(?: |$)", "$1\n");
   }
 
-  private static String commands(Help help, Map<String, List<String>> groups) {
+  private static String commands(Map<String, List<Class<?>>> groups) {
     StringBuilder out = new StringBuilder();
     groups.forEach(
-        (heading, names) -> {
+        (heading, commands) -> {
           out.append('\n').append(heading).append(":\n");
-          for (CommandPage page : new CommandPage(help.commandSpec()).children()) {
-            if (names.contains(page.spec().name())) {
+          for (Class<?> type : commands) {
+            Command command = type.getAnnotation(Command.class);
+            if (!command.hidden()) {
               out.append(
-                  ("  %-" + NAME_COLUMN + "s%s\n").formatted(page.spec().name(), page.summary()));
+                  ("  %-" + NAME_COLUMN + "s%s\n")
+                      .formatted(command.name(), command.description()[0]));
             }
           }
         });

@@ -121,6 +121,15 @@ public final class Console {
     }
   }
 
+  /** Returns a command's exit code, or a failure if it succeeded but its result was not written. */
+  public static int checked(int exit) {
+    if (exit == ExitCode.DONE.code() && writeFailed() && !isClosedPipe()) {
+      say("countersign: the result could not be written to standard output");
+      return ExitCode.LOCAL.code();
+    }
+    return exit;
+  }
+
   /** Returns true if a write to standard output failed, as on a full disk or a closed pipe. */
   public static boolean writeFailed() {
     return OUT.checkError();
