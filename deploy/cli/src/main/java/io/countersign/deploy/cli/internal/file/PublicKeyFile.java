@@ -18,21 +18,14 @@ import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
+import java.security.spec.InvalidKeySpecException;
 import java.security.spec.RSAPublicKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.bouncycastle.asn1.ASN1Integer;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.ASN1Sequence;
-import org.bouncycastle.asn1.pkcs.CertificationRequest;
-import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
-import org.bouncycastle.asn1.x509.Certificate;
-import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.crypto.params.RSAKeyParameters;
-import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 
 /**
  * Files of RSA public keys. Written as PEM ({@code SubjectPublicKeyInfo}), the form that openssl
@@ -44,6 +37,8 @@ public final class PublicKeyFile {
       Pattern.compile(
           "(?m)^[ \\t]*-----BEGIN (?:(?:RSA )?PUBLIC KEY|(?:NEW |X509 )?CERTIFICATE(?:"
               + " REQUEST)?)-----([^-]+)");
+  private static final Pattern ONLY_KEY =
+      Pattern.compile("-----BEGIN PUBLIC KEY-----([^-]+)-----END PUBLIC KEY-----\\s*");
   private static final Pattern OPENSSH = Pattern.compile("\\s*ssh-rsa\\s+([A-Za-z0-9+/=]+)");
 
   /** Control characters, of which DER's tags are some. Its first byte is the digit 0. */
@@ -62,7 +57,10 @@ public final class PublicKeyFile {
     byte[] bytes = TextFile.bytes(file, MAX_BYTES);
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     try {
-      return (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(numbers(text, bytes));
+      KeyFactory rsa = KeyFactory.getInstance("RSA");
+      Optional<PublicKey> usual = inUsualForm(text, rsa);
+      return (RSAPublicKey)
+          (usual.isPresent() ? usual.get() : rsa.generatePublic(numbers(text, bytes)));
     } catch (GeneralSecurityException | IOException | RuntimeException e) {
       // The ASN.1 library throws many unchecked exception types for unexpected structures.
       String cause =
@@ -90,10 +88,8 @@ public final class PublicKeyFile {
       if (text.stripLeading().startsWith("{")) {
         return ECKey.parse(text).toECPublicKey();
       } else if (!BINARY.matcher(text).find() && pem.find()) {
-        SubjectPublicKeyInfo info =
-            keyInfo(ASN1Sequence.getInstance(Base64.getMimeDecoder().decode(pem.group(1))));
-        return KeyFactory.getInstance("EC")
-            .generatePublic(new X509EncodedKeySpec(info.getEncoded()));
+        byte[] info = KeyStructures.encodedKeyInfo(Base64.getMimeDecoder().decode(pem.group(1)));
+        return KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(info));
       }
     } catch (ParseException
         | JOSEException
@@ -105,11 +101,25 @@ public final class PublicKeyFile {
     return read(file);
   }
 
+  /** Reads a file that holds only what {@link #pem(Ring.KeySet)} writes, which needs no library. */
+  private static Optional<PublicKey> inUsualForm(String text, KeyFactory rsa) {
+    Matcher pem = ONLY_KEY.matcher(text);
+    if (!pem.matches()) {
+      return Optional.empty();
+    }
+    try {
+      byte[] der = Base64.getMimeDecoder().decode(pem.group(1));
+      return Optional.of(rsa.generatePublic(new X509EncodedKeySpec(der)));
+    } catch (InvalidKeySpecException anotherAlgorithm) {
+      return Optional.empty();
+    }
+  }
+
   private static RSAPublicKeySpec numbers(String text, byte[] bytes)
       throws IOException, NoSuchAlgorithmException {
     // The format is settled first: a certificate or a JWK may contain text that spells another key.
     if (text.startsWith("0") && BINARY.matcher(text).find()) {
-      return fromDer(bytes);
+      return KeyStructures.fromDer(bytes);
     }
     if (text.stripLeading().startsWith("{")) {
       JsonNode jwk = Json.reader(JsonNode.class).readTree(bytes);
@@ -120,47 +130,17 @@ public final class PublicKeyFile {
     }
     Matcher pem = PEM.matcher(text);
     if (pem.find()) {
-      return fromDer(Base64.getMimeDecoder().decode(pem.group(1)));
+      return KeyStructures.fromDer(Base64.getMimeDecoder().decode(pem.group(1)));
     }
     Matcher openssh = OPENSSH.matcher(text);
     if (openssh.lookingAt()) {
-      RSAKeyParameters key =
-          (RSAKeyParameters)
-              OpenSSHPublicKeyUtil.parsePublicKey(Base64.getDecoder().decode(openssh.group(1)));
-      return new RSAPublicKeySpec(key.getModulus(), key.getExponent());
+      return KeyStructures.fromOpenSsh(Base64.getDecoder().decode(openssh.group(1)));
     }
-    return fromDer(Base64.getDecoder().decode(text.replaceAll("\\s", "")));
+    return KeyStructures.fromDer(Base64.getDecoder().decode(text.replaceAll("\\s", "")));
   }
 
   private static BigInteger unsigned(JsonNode base64url) {
     return new BigInteger(1, Base64.getUrlDecoder().decode(base64url.asText()));
-  }
-
-  private static RSAPublicKeySpec fromDer(byte[] der) throws IOException, NoSuchAlgorithmException {
-    ASN1Sequence value = ASN1Sequence.getInstance(der);
-    if (value.getObjectAt(0) instanceof ASN1Integer) {
-      var key = org.bouncycastle.asn1.pkcs.RSAPublicKey.getInstance(value);
-      return new RSAPublicKeySpec(key.getModulus(), key.getPublicExponent());
-    }
-    SubjectPublicKeyInfo info = keyInfo(value);
-    ASN1ObjectIdentifier algorithm = info.getAlgorithm().getAlgorithm();
-    if (!algorithm.equals(PKCSObjectIdentifiers.rsaEncryption)
-        && !algorithm.equals(PKCSObjectIdentifiers.id_RSASSA_PSS)) {
-      throw new NoSuchAlgorithmException(algorithm.getId());
-    }
-    return fromDer(info.getPublicKeyData().getOctets());
-  }
-
-  /** The signed part of a request has at most four elements, that of a certificate at least six. */
-  private static SubjectPublicKeyInfo keyInfo(ASN1Sequence value) {
-    if (value.size() == 2) {
-      return SubjectPublicKeyInfo.getInstance(value);
-    }
-    return ASN1Sequence.getInstance(value.getObjectAt(0)).size() <= 4
-        ? CertificationRequest.getInstance(value)
-            .getCertificationRequestInfo()
-            .getSubjectPublicKeyInfo()
-        : Certificate.getInstance(value).getSubjectPublicKeyInfo();
   }
 
   public static String pem(Ring.KeySet key) {

@@ -5,7 +5,10 @@ import io.countersign.deploy.cli.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.interfaces.RSAPublicKey;
@@ -18,34 +21,29 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
-import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
-import org.bouncycastle.asn1.x509.X509ObjectIdentifiers;
-import org.bouncycastle.crypto.Digest;
-import org.bouncycastle.crypto.generators.MGF1BytesGenerator;
-import org.bouncycastle.crypto.params.MGFParameters;
-import org.bouncycastle.jcajce.provider.util.DigestFactory;
-import org.bouncycastle.util.BigIntegers;
 
 /**
  * Verifier for an RSA signature (RFC 8017) from any signer: PKCS#1 v1.5, or PSS with any salt
  * length. The encoded message only suggests the parameters; the JDK's verifier decides.
  */
 final class PlainSignature {
-  private static final Map<String, ASN1ObjectIdentifier> HASHES =
-      Map.of(
-          "SHA-224", NISTObjectIdentifiers.id_sha224,
-          "SHA-256", NISTObjectIdentifiers.id_sha256,
-          "SHA-384", NISTObjectIdentifiers.id_sha384,
-          "SHA-512", NISTObjectIdentifiers.id_sha512,
-          "SHA-512/256", NISTObjectIdentifiers.id_sha512_256,
-          "SHA3-256", NISTObjectIdentifiers.id_sha3_256,
-          "SHA3-384", NISTObjectIdentifiers.id_sha3_384,
-          "SHA3-512", NISTObjectIdentifiers.id_sha3_512);
+  /** The DER header and the first arcs of the object identifiers of NIST's hash functions. */
+  private static final String NIST_HASH = "06096086480165030402";
 
-  private static final Map<String, ASN1ObjectIdentifier> BROKEN_HASHES =
-      Map.of("SHA-1", X509ObjectIdentifiers.id_SHA1, "MD5", PKCSObjectIdentifiers.md5);
+  /** Hash functions with their object identifiers, as DER in hex. */
+  private static final Map<String, String> HASHES =
+      Map.of(
+          "SHA-224", NIST_HASH + "04",
+          "SHA-256", NIST_HASH + "01",
+          "SHA-384", NIST_HASH + "02",
+          "SHA-512", NIST_HASH + "03",
+          "SHA-512/256", NIST_HASH + "06",
+          "SHA3-256", NIST_HASH + "08",
+          "SHA3-384", NIST_HASH + "09",
+          "SHA3-512", NIST_HASH + "0a");
+
+  private static final Map<String, String> BROKEN_HASHES =
+      Map.of("SHA-1", "06052b0e03021a", "MD5", "06082a864886f70d0205");
 
   private static final String PKCS1_PADDING = "01ffffffffffffffff";
   private static final byte PSS_TRAILER = (byte) 0xbc;
@@ -64,7 +62,10 @@ final class PlainSignature {
     BigInteger message =
         new BigInteger(1, signature).modPow(key.getPublicExponent(), key.getModulus());
     int length = (Math.max(bits, message.bitLength()) + 7) / 8;
-    this.encoded = BigIntegers.asUnsignedByteArray(length, message);
+    byte[] signed = message.toByteArray();
+    int used = Math.min(signed.length, length);
+    this.encoded = new byte[length];
+    System.arraycopy(signed, signed.length - used, encoded, length - used, used);
   }
 
   /** Returns the algorithm's name if this is a valid signature of the document. */
@@ -86,8 +87,8 @@ final class PlainSignature {
   /**
    * Returns the hash function if this key made the signature with one that has known collisions.
    */
-  Optional<String> brokenHash() throws IOException {
-    for (Map.Entry<String, ASN1ObjectIdentifier> hash : BROKEN_HASHES.entrySet()) {
+  Optional<String> brokenHash() {
+    for (Map.Entry<String, String> hash : BROKEN_HASHES.entrySet()) {
       if (isPkcs1With(hash.getValue())) {
         return Optional.of(hash.getKey());
       }
@@ -103,9 +104,9 @@ final class PlainSignature {
     }
   }
 
-  private List<Candidate> candidates() throws GeneralSecurityException, IOException {
+  private List<Candidate> candidates() throws GeneralSecurityException {
     List<Candidate> candidates = new ArrayList<>();
-    for (Map.Entry<String, ASN1ObjectIdentifier> entry : HASHES.entrySet()) {
+    for (Map.Entry<String, String> entry : HASHES.entrySet()) {
       String hash = entry.getKey();
       String name = hash.replace("SHA-", "SHA");
       if (isPkcs1With(entry.getValue())) {
@@ -114,8 +115,7 @@ final class PlainSignature {
         candidates.add(new Candidate("RSASSA-PKCS1-v1_5-" + name, verifier));
       }
       for (String mask : new LinkedHashSet<>(List.of(hash, "SHA-256", "SHA-1"))) {
-        int length = DigestFactory.getDigest(entry.getValue().getId()).getDigestSize();
-        int salt = saltLength(length, mask);
+        int salt = saltLength(hash, mask);
         if (salt >= 0) {
           Signature verifier = Signature.getInstance("RSASSA-PSS");
           verifier.setParameter(
@@ -128,28 +128,31 @@ final class PlainSignature {
     return candidates;
   }
 
-  private boolean isPkcs1With(ASN1ObjectIdentifier hash) throws IOException {
+  private boolean isPkcs1With(String identifier) {
     String digits = HexFormat.of().formatHex(encoded).replaceFirst("^00", "");
-    return digits.startsWith(PKCS1_PADDING)
-        && digits.contains(HexFormat.of().formatHex(hash.getEncoded()));
+    return digits.startsWith(PKCS1_PADDING) && digits.contains(identifier);
   }
 
   /**
    * Returns the salt's length if the message unmasks as EMSA-PSS with these functions, otherwise
    * -1.
    */
-  private int saltLength(int hashLength, String maskHash) {
-    int length = encoded.length - hashLength - 1;
-    if (length < 1 || encoded[encoded.length - 1] != PSS_TRAILER) {
+  private int saltLength(String hash, String maskHash) throws NoSuchAlgorithmException {
+    if (encoded[encoded.length - 1] != PSS_TRAILER) {
       return -1;
     }
-    Digest digest =
-        DigestFactory.getDigest(
-            HASHES.getOrDefault(maskHash, X509ObjectIdentifiers.id_SHA1).getId());
-    MGF1BytesGenerator mgf1 = new MGF1BytesGenerator(digest);
-    mgf1.init(new MGFParameters(Arrays.copyOfRange(encoded, length, length + hashLength)));
-    byte[] mask = new byte[length];
-    mgf1.generateBytes(mask, 0, length);
+    int length = encoded.length - MessageDigest.getInstance(hash).getDigestLength() - 1;
+    if (length < 1) {
+      return -1;
+    }
+    // MGF1, whose seed is the hash between the masked block and the trailer.
+    MessageDigest digest = MessageDigest.getInstance(maskHash);
+    ByteBuffer blocks = ByteBuffer.allocate(length + digest.getDigestLength());
+    for (int counter = 0; blocks.position() < length; counter++) {
+      digest.update(encoded, length, encoded.length - length - 1);
+      blocks.put(digest.digest(ByteBuffer.allocate(Integer.BYTES).putInt(counter).array()));
+    }
+    byte[] mask = blocks.array();
     mask[0] &= (byte) (0xff >>> (8 * encoded.length - bits));
     int first = Arrays.mismatch(mask, 0, length, encoded, 0, length);
     return first >= 0 && (mask[first] ^ encoded[first]) == 1 ? length - first - 1 : -1;

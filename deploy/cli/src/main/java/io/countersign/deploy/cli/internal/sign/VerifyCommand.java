@@ -25,6 +25,7 @@ import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.interfaces.RSAPublicKey;
 import java.util.LinkedHashMap;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -93,6 +95,18 @@ public final class VerifyCommand implements Callable<Integer> {
       description = "The evidence file. The public key then comes from the trusted ring (--ring).")
   private Path evidence = Path.of("");
 
+  /** Read only once, because the file may be a pipe. */
+  private @Nullable RSAPublicKey givenKey;
+
+  /** Returns the command as picocli makes it from {@code FILE SIGNATURE --public-key PEM}. */
+  static VerifyCommand of(String file, Path signatureFile, Path publicKey) {
+    VerifyCommand command = new VerifyCommand();
+    command.file = file;
+    command.signatureFile = signatureFile;
+    command.publicKey = publicKey;
+    return command;
+  }
+
   @Override
   public Integer call() throws IOException {
     boolean proven = !evidence.toString().isEmpty();
@@ -101,7 +115,10 @@ public final class VerifyCommand implements Callable<Integer> {
           ExitCode.LOCAL, "give either --public-key PEM or --evidence EVIDENCE with --ring");
     }
     boolean alone = signatureFile.toString().isEmpty();
-    Optional<FormatVerifier> verifier = FormatVerifier.of(alone ? Path.of(file) : signatureFile);
+    Optional<FormatVerifier> verifier =
+        !proven && isBareSignature()
+            ? Optional.empty()
+            : FormatVerifier.of(alone ? Path.of(file) : signatureFile);
     if (namespace.isPresent()
         && verifier.filter(found -> found.format().parameters().contains(NAMESPACE)).isEmpty()) {
       throw new CommandFailure(ExitCode.LOCAL, "--namespace is for SSH signatures: leave it out");
@@ -121,6 +138,25 @@ public final class VerifyCommand implements Callable<Integer> {
     return proven ? withEvidence() : withKey();
   }
 
+  /**
+   * Returns true if the signature's file is as long as the key's modulus, which leaves no room for
+   * a format. Trying the formats would load Bouncy Castle, and double the command's time.
+   */
+  private boolean isBareSignature() throws IOException {
+    return Files.isRegularFile(signatureFile) && Files.size(signatureFile) == signatureLength();
+  }
+
+  private RSAPublicKey givenKey() throws IOException {
+    if (givenKey == null) {
+      givenKey = PublicKeyFile.read(publicKey);
+    }
+    return givenKey;
+  }
+
+  private int signatureLength() throws IOException {
+    return (givenKey().getModulus().bitLength() + 7) / 8;
+  }
+
   private int inFormat(FormatVerifier verifier, Optional<Path> document, boolean proven)
       throws IOException {
     try {
@@ -132,8 +168,7 @@ public final class VerifyCommand implements Callable<Integer> {
       }
       Map<String, String> parameters =
           namespace.map(text -> Map.of(NAMESPACE, text)).orElse(Map.of());
-      return report(
-          ExitCode.DONE, verifier.verify(document, PublicKeyFile.read(publicKey), parameters));
+      return report(ExitCode.DONE, verifier.verify(document, givenKey(), parameters));
     } catch (FormatException e) {
       return reported(new CommandFailure(FailureHandler.exit(e), String.valueOf(e.getMessage())));
     } catch (CommandFailure refused) {
@@ -165,8 +200,7 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private int withKey() throws IOException {
-    RSAPublicKey key = PublicKeyFile.read(publicKey);
-    int size = (key.getModulus().bitLength() + 7) / 8;
+    int size = signatureLength();
     try (InputStream document = new DocumentSource(file).open()) {
       Octets bytes = SignatureInput.read(signatureFile, length -> length == size);
       if (bytes.length() != size) {
@@ -175,7 +209,7 @@ public final class VerifyCommand implements Callable<Integer> {
             "the signature has %d bytes, one of this key has %d: it was made with another key, or cut"
                 .formatted(bytes.length(), size));
       }
-      PlainSignature signature = new PlainSignature(key, bytes.toByteArray());
+      PlainSignature signature = new PlainSignature(givenKey(), bytes.toByteArray());
       Optional<String> algorithm = signature.verify(document);
       return algorithm.isPresent()
           ? report(ExitCode.DONE, "good " + algorithm.get() + " signature")
@@ -185,7 +219,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private static String whyBad(PlainSignature signature) throws IOException {
+  private static String whyBad(PlainSignature signature) {
     return signature
         .brokenHash()
         .map(hash -> "this key made it with " + hash + ", which is not accepted: ask for SHA-256")

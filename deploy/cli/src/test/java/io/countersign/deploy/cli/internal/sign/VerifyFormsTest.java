@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.crypto.params.RSAKeyParameters;
 import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
@@ -62,6 +63,7 @@ class VerifyFormsTest {
     for (byte[] form :
         List.of(
             spki,
+            bytes(pem),
             pkcs1,
             certificate.getEncoded(),
             Base64.getMimeEncoder().encode(spki),
@@ -82,6 +84,9 @@ class VerifyFormsTest {
     byte[] secret = bytes(PublicKeyFile.pem("PRIVATE KEY", key.getEncoded()));
 
     assertThatThrownBy(() -> PublicKeyFile.read(file("key", ec))).hasMessageContaining("not RSA");
+    assertThatThrownBy(
+            () -> PublicKeyFile.read(file("key", bytes(PublicKeyFile.pem("PUBLIC KEY", ec)))))
+        .hasMessageContaining("not RSA");
     assertThatThrownBy(() -> PublicKeyFile.read(file("key", secret)))
         .hasMessageContaining("holds a private key");
     assertThatThrownBy(() -> PublicKeyFile.read(file("key", DOCUMENT)))
@@ -126,7 +131,8 @@ class VerifyFormsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"SHA224", "SHA384", "SHA512", "SHA512/256", "SHA3-256"})
+  @ValueSource(
+      strings = {"SHA224", "SHA384", "SHA512", "SHA512/256", "SHA3-256", "SHA3-384", "SHA3-512"})
   void otherHashesVerify(String hash) throws IOException, GeneralSecurityException {
     byte[] made = signed(Signature.getInstance(hash + "withRSA"));
 
@@ -153,12 +159,34 @@ class VerifyFormsTest {
     assertThat(verify(CHANGED, made, spki)).isEqualTo(10);
   }
 
-  @Test
-  void sha1IsRefusedByName() throws IOException, GeneralSecurityException {
-    byte[] made = signed(Signature.getInstance("SHA1withRSA"));
+  @ParameterizedTest
+  @CsvSource({"SHA1withRSA,SHA-1", "MD5withRSA,MD5"})
+  void aBrokenHashIsRefusedByName(String algorithm, String hash)
+      throws IOException, GeneralSecurityException {
+    byte[] made = signed(Signature.getInstance(algorithm));
 
     assertThat(verify(DOCUMENT, made, spki)).isEqualTo(10);
-    assertThat(new PlainSignature(publicKey, made).brokenHash()).contains("SHA-1");
+    assertThat(new PlainSignature(publicKey, made).brokenHash()).contains(hash);
+  }
+
+  @Test
+  void theFastPathGivesTheSameVerdicts() throws IOException {
+    String pem = file("key", spki).toString();
+    String made = file("signature", signature).toString();
+    Map<Path, Integer> exits =
+        Map.of(file("good", DOCUMENT), 0, file("bad", CHANGED), 10, folder.resolve("missing"), 1);
+
+    exits.forEach(
+        (document, exit) -> {
+          String[] words = {"verify", document.toString(), made, "--public-key", pem};
+          assertThat(VerifyLine.is(words)).isTrue();
+          assertThat(VerifyLine.run(words))
+              .isEqualTo(exit)
+              .isEqualTo(CountersignCommand.run(words));
+        });
+    assertThat(VerifyLine.is("verify", "--help", made, "--public-key", pem)).isFalse();
+    assertThat(VerifyLine.is("verify", "file", "--format=json", "--public-key", pem)).isFalse();
+    assertThat(VerifyLine.is("verify", "file", made, "--evidence", pem)).isFalse();
   }
 
   private byte[] signed(Signature signer) throws GeneralSecurityException {
