@@ -13,7 +13,6 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -27,8 +26,6 @@ public final class RingTls {
   private static final String[] SUITES = {
     "TLS_AES_256_GCM_SHA384", "TLS_AES_128_GCM_SHA256", "TLS_CHACHA20_POLY1305_SHA256"
   };
-
-  private static final Logger LOG = LoggerFactory.getLogger(RingTls.class);
 
   private final TlsKeys self;
   private final Ring ring;
@@ -79,10 +76,12 @@ public final class RingTls {
   }
 
   private SSLContext unpinned() {
-    LOG.error(
-        "the ring's configuration pins no certificate in {} or beside it, so other nodes reject"
-            + " this one: install its new TLS key file and restart it",
-        self.keystore());
+    // No static logger: setting up logging would delay every command.
+    LoggerFactory.getLogger(RingTls.class)
+        .error(
+            "the ring's configuration pins no certificate in {} or beside it, so other nodes reject"
+                + " this one: install its new TLS key file and restart it",
+            self.keystore());
     return made.context();
   }
 

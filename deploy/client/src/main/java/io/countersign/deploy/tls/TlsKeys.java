@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -19,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * pins, and presents it with the pinned certificate. Thread-safe.
  */
 public final class TlsKeys {
-  private static final Logger LOG = LoggerFactory.getLogger(TlsKeys.class);
   private static final String SUFFIX = ".p12";
 
   private final Path keystore;
@@ -99,7 +97,9 @@ public final class TlsKeys {
       try {
         all.add(TlsIdentity.read(file, passphraseFile));
       } catch (TlsException e) {
-        LOG.warn("skipped a TLS key file: {}", e.getMessage()); // Possibly half written.
+        // No static logger: setting up logging would delay every command.
+        LoggerFactory.getLogger(TlsKeys.class)
+            .warn("skipped a TLS key file: {}", e.getMessage()); // Possibly half written.
       }
     }
     return List.copyOf(all);

@@ -20,6 +20,8 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -83,12 +85,13 @@ public final class NodeKeys implements AutoCloseable {
    */
   public static NodeKeys open(NodeConfig config, Clock clock) {
     Problems problems = new Problems();
+    CompletableFuture<TlsKeys> tls = startReading(config.tls());
     Ring ring = record(Sources.of(config), problems);
     if (ring != null) {
       ring.party(config.node()).ifPresent(party -> checkNode(config, ring, party, problems));
       checkShape(config, ring, problems);
     }
-    return open(Sources.of(config), ring, problems, clock);
+    return open(Sources.of(config), ring, tls, problems, clock);
   }
 
   /**
@@ -98,11 +101,12 @@ public final class NodeKeys implements AutoCloseable {
    */
   public static NodeKeys open(Sources sources, Clock clock) {
     Problems problems = new Problems();
+    CompletableFuture<TlsKeys> tls = startReading(sources.tls());
     Ring ring = record(sources, problems);
     if (ring != null && ring.revokes(sources.party())) {
       problems.add(sources.party() + " is revoked: no node of the ring would answer it");
     }
-    return open(sources, ring, problems, clock);
+    return open(sources, ring, tls, problems, clock);
   }
 
   public Ring ring() {
@@ -148,14 +152,18 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   private static NodeKeys open(
-      Sources sources, @Nullable Ring ring, Problems problems, Clock clock) {
+      Sources sources,
+      @Nullable Ring ring,
+      CompletableFuture<TlsKeys> reading,
+      Problems problems,
+      Clock clock) {
     IdentitySigner identity =
         key("identity key", sources.identity(), problems, IdentitySigner::fromPem);
     AgreementKey agreement =
         sources.agreement() == null
             ? null
             : key("agreement key", sources.agreement(), problems, AgreementKey::fromPem);
-    TlsKeys tls = tls(sources.tls(), problems);
+    TlsKeys tls = tls(reading, problems);
     if (ring != null) {
       ring.party(sources.party())
           .ifPresentOrElse(
@@ -357,11 +365,20 @@ public final class NodeKeys implements AutoCloseable {
     return null;
   }
 
-  private static @Nullable TlsKeys tls(NodeConfig.TlsFiles files, Problems problems) {
+  /** Opening a key store takes a tenth of a second, in which the records can be verified. */
+  private static CompletableFuture<TlsKeys> startReading(NodeConfig.TlsFiles files) {
+    return CompletableFuture.supplyAsync(
+        () -> TlsKeys.read(files.keystore(), files.passphraseFile()));
+  }
+
+  private static @Nullable TlsKeys tls(CompletableFuture<TlsKeys> reading, Problems problems) {
     try {
-      return TlsKeys.read(files.keystore(), files.passphraseFile());
-    } catch (TlsException e) {
-      problems.add(String.valueOf(e.getMessage()));
+      return reading.join();
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof TlsException unreadable)) {
+        throw e.getCause() instanceof RuntimeException other ? other : e;
+      }
+      problems.add(String.valueOf(unreadable.getMessage()));
       return null;
     }
   }
