@@ -2,6 +2,8 @@ package io.countersign.deploy;
 
 import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.NodeLine;
+import io.countersign.deploy.cli.internal.sign.VerifyLine;
+import java.util.List;
 import java.util.Locale;
 
 /** The entry point of the {@code countersign} command, and of every node process. */
@@ -15,9 +17,24 @@ public final class Main {
     // stored and printed, in libraries too.
     Locale.setDefault(Locale.ROOT);
     useCommonPool();
-    int exit = NodeLine.is(arguments) ? NodeLine.run(arguments) : CountersignCommand.run(arguments);
+    // Picocli would search every jar for Groovy.
+    System.setProperty("picocli.disable.closures", "true");
+    Thread preload = Preload.startFor(List.of(arguments));
+    int exit = run(arguments);
     endHttpClients();
+    try {
+      preload.join(); // It may have unpacked a native library that it has yet to delete.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     System.exit(exit);
+  }
+
+  private static int run(String[] arguments) {
+    if (NodeLine.is(arguments)) {
+      return NodeLine.run(arguments);
+    }
+    return VerifyLine.is(arguments) ? VerifyLine.run(arguments) : CountersignCommand.run(arguments);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.countersign.deploy.training;
 
-import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.NodeLine;
 import io.countersign.deploy.cli.internal.spi.CommandProvider;
 import io.countersign.deploy.cli.internal.spi.CommandProviders;
@@ -12,9 +11,9 @@ import java.util.jar.JarFile;
 
 /**
  * The training run for class-data sharing, which the launchers start with {@code
- * -XX:ArchiveClassesAtExit}. It loads all of the project's classes, then runs a simulated ring and
- * a small cluster with its transport, HTTPS server and client. It uses only throwaway keys and
- * writes no files.
+ * -XX:ArchiveClassesAtExit}. It loads all of the project's classes, then runs a few commands, a
+ * simulated ring and a small cluster with its transport, HTTPS server and client. It uses only
+ * throwaway keys and leaves no files.
  */
 public final class Training {
   private static final String OURS = "io/countersign/";
@@ -35,7 +34,7 @@ public final class Training {
     }
     System.out.println(loaded + " classes loaded");
     System.out.println(NodeLine.run(NODE));
-    CountersignCommand.commandLine().usage(System.out);
+    SmallCommands.run();
     CommandProviders.load().forEach(CommandProvider::warmUp);
     SmallCluster.run();
     SmallJournal.run();

@@ -2,14 +2,21 @@ package io.countersign.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.local.JavaCommand;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Behaviour that only a process of its own shows: its standard output and its default locale. */
 @Timeout(180)
@@ -52,6 +59,34 @@ class MainProcessTest {
     assertThat(text(process.getInputStream().readAllBytes()))
         .contains("1")
         .doesNotContainPattern("[\u0660-\u0669]");
+    assertThat(process.waitFor()).isZero();
+  }
+
+  /** Either library would double the time of the command. */
+  @Test
+  void verifyingABareSignatureLoadsNeitherPicocliNorBouncyCastle(@TempDir Path folder)
+      throws Exception {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+    generator.initialize(1024);
+    KeyPair pair = generator.generateKeyPair();
+    Signature signer = Signature.getInstance("SHA256withRSA");
+    signer.initSign(pair.getPrivate());
+    Path file = Files.createFile(folder.resolve("empty"));
+    Path signature = Files.write(folder.resolve("signature"), signer.sign());
+    Path key =
+        Files.writeString(
+            folder.resolve("key"), PublicKeyFile.pem("PUBLIC KEY", pair.getPublic().getEncoded()));
+    List<String> command =
+        JavaCommand.self(
+            128,
+            List.of(
+                "verify", file.toString(), signature.toString(), "--public-key", key.toString()));
+    command.add(1, "-Xlog:class+load");
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+    assertThat(text(process.getInputStream().readAllBytes()).lines())
+        .anyMatch(line -> line.contains(".VerifyCommand "))
+        .noneMatch(line -> line.contains(" picocli.") || line.contains(" org.bouncycastle."));
     assertThat(process.waitFor()).isZero();
   }
 

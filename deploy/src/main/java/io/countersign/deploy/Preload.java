@@ -1,0 +1,57 @@
+package io.countersign.deploy;
+
+import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.FastProvider;
+import io.countersign.protocol.evidence.Json;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.Set;
+import javax.net.ssl.SSLContext;
+
+/**
+ * Initializes the libraries that verify a ring's records on a second thread, while the first parses
+ * the command line. It reads no file of the user and decides nothing.
+ */
+final class Preload implements Runnable {
+  /** Short commands that always open the records. */
+  private static final Set<String> COMMANDS =
+      Set.of(
+          "sign",
+          "status",
+          "download",
+          "cancel",
+          "grant",
+          "key",
+          "token",
+          "admin",
+          "inbox",
+          "approve",
+          "refuse");
+
+  private Preload() {}
+
+  /** Returns a thread that is running if the command gains from it, and otherwise never started. */
+  static Thread startFor(List<String> arguments) {
+    Thread thread = new Thread(new Preload(), "preload");
+    thread.setDaemon(true);
+    if (!arguments.isEmpty()
+        && COMMANDS.contains(arguments.get(0))
+        && !arguments.contains("--help")) {
+      thread.start();
+    }
+    return thread;
+  }
+
+  /** Loads the libraries in the order in which a command needs them. */
+  @Override
+  public void run() {
+    try {
+      var unusedJson = Json.write(List.of());
+      var unusedEngine = Engines.best();
+      var unusedProvider = FastProvider.forVerification();
+      var unusedTls = SSLContext.getInstance("TLSv1.3");
+    } catch (NoSuchAlgorithmException | IllegalStateException e) {
+      // The command meets the same failure, and reports it.
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.countersign.deploy.training;
+
+import io.countersign.deploy.cli.CountersignCommand;
+import io.countersign.deploy.cli.internal.file.PublicKeyFile;
+import io.countersign.deploy.cli.internal.sign.VerifyLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.util.List;
+
+/** Runs the commands that need no ring, because a lambda is archived only if it has been used. */
+final class SmallCommands {
+  /** The key protects nothing, and a short one is made quickly. */
+  private static final int KEY_BITS = 512;
+
+  private SmallCommands() {}
+
+  static void run() {
+    System.out.println(CountersignCommand.run("--help"));
+    System.out.println(CountersignCommand.run("--version"));
+    System.out.println(CountersignCommand.run("sign", "--help"));
+    try {
+      runOnFiles(Files.createTempDirectory("countersign-training"));
+    } catch (IOException | GeneralSecurityException e) {
+      System.out.println("no command was run on files: " + e);
+    }
+  }
+
+  private static void runOnFiles(Path folder) throws IOException, GeneralSecurityException {
+    Path file = folder.resolve("empty");
+    Path signature = folder.resolve("signature");
+    Path key = folder.resolve("key");
+    try {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+      generator.initialize(KEY_BITS);
+      KeyPair pair = generator.generateKeyPair();
+      Signature signer = Signature.getInstance("SHA256withRSA");
+      signer.initSign(pair.getPrivate());
+      Files.createFile(file);
+      Files.write(signature, signer.sign());
+      Files.writeString(key, PublicKeyFile.pem("PUBLIC KEY", pair.getPublic().getEncoded()));
+      System.out.println(
+          VerifyLine.run(
+              "verify", file.toString(), signature.toString(), "--public-key", key.toString()));
+      // The folder holds no ring, so this ends after the options are checked.
+      System.out.println(CountersignCommand.run("sign", file.toString(), "--home=" + folder));
+    } finally {
+      for (Path made : List.of(file, signature, key, folder)) {
+        Files.deleteIfExists(made);
+      }
+    }
+  }
+}
