@@ -6,6 +6,7 @@ import io.countersign.deploy.cli.internal.spi.CommandProviders;
 import io.countersign.protocol.engine.FastPrimitives;
 import java.io.File;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.jar.JarFile;
 
@@ -16,7 +17,15 @@ import java.util.jar.JarFile;
  * throwaway keys and leaves no files.
  */
 public final class Training {
-  private static final String OURS = "io/countersign/";
+  /** The project's classes, and parts of libraries that nodes use but the runs below do not. */
+  private static final List<String> PREFIXES =
+      List.of(
+          "io/countersign/",
+          "akka/http/javadsl/server/",
+          "akka/http/scaladsl/server/",
+          "akka/protobufv3/internal/Descriptor",
+          "ch/qos/logback/core/rolling/");
+
   private static final String[] NODE = {"node", "run", "--conf", "none"};
 
   private Training() {}
@@ -29,7 +38,7 @@ public final class Training {
     int loaded = 0;
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       if (entry.endsWith(".jar")) {
-        loaded += loadOwn(new File(entry));
+        loaded += loadListed(new File(entry));
       }
     }
     System.out.println(loaded + " classes loaded");
@@ -41,12 +50,13 @@ public final class Training {
     System.exit(0);
   }
 
-  private static int loadOwn(File jar) throws IOException {
+  private static int loadListed(File jar) throws IOException {
     try (JarFile file = new JarFile(jar)) {
       return (int)
           file.stream()
               .map(entry -> entry.getName())
-              .filter(name -> name.startsWith(OURS) && name.endsWith(".class"))
+              .filter(
+                  name -> PREFIXES.stream().anyMatch(name::startsWith) && name.endsWith(".class"))
               .filter(name -> !name.contains("package-info"))
               .filter(Training::load)
               .count();
