@@ -30,8 +30,9 @@ public record SerialWork(Map<String, Double> stages, int samples) {
   private static final String COLLECTOR = "garbage collection";
   private static final String REQUESTS = "request actors";
   private static final String HTTP = "HTTP";
+  private static final String CONNECTIONS = "TLS and TCP";
   private static final String WORKERS = "worker pools";
-  private static final List<String> PARALLEL = List.of(REQUESTS, HTTP, WORKERS);
+  private static final List<String> PARALLEL = List.of(REQUESTS, HTTP, CONNECTIONS, WORKERS);
 
   /** Threads whose work does not grow with the number of signatures. */
   private static final Pattern IGNORED =
@@ -39,6 +40,9 @@ public record SerialWork(Map<String, Double> stages, int samples) {
 
   private static final Pattern WORKER_POOL =
       Pattern.compile(".*(combining|blocking-io|reading|search)-dispatcher");
+
+  private static final Pattern SYSTEM_CALL =
+      Pattern.compile("(sun\\.nio\\.ch|jdk\\.internal\\.misc)\\..*Native Method.*");
 
   /** The start of a frame that reveals the actor, and its stage. The first match applies. */
   private static final List<Map.Entry<String, String>> MARKS =
@@ -50,8 +54,8 @@ public record SerialWork(Map<String, Double> stages, int samples) {
           Map.entry("akka.persistence.", "journal actor"),
           Map.entry("akka.remote.", "cluster transport"),
           Map.entry("akka.cluster.", "cluster membership"),
-          Map.entry("akka.stream.impl.io.", "TLS and TCP"),
-          Map.entry("akka.io.", "TLS and TCP"));
+          Map.entry("akka.stream.impl.io.", CONNECTIONS),
+          Map.entry("akka.io.TcpConnection", CONNECTIONS));
 
   /**
    * Computes the stages.
@@ -103,11 +107,14 @@ public record SerialWork(Map<String, Double> stages, int samples) {
     return pool.matches(".*(default|requests)-dispatcher");
   }
 
-  /** A thread that has just been woken is runnable, but not yet at work for any actor. */
+  /**
+   * Leaves out threads in system calls. Most of them have woken another thread and lost their core
+   * to it, so they are seen far more often than their CPU time warrants.
+   */
   private static boolean isActing(ThreadDump.Entry thread) {
     return thread.working()
         && !thread.frames().isEmpty()
-        && !thread.frames().get(thread.frames().size() - 1).contains("Unsafe.park");
+        && !SYSTEM_CALL.matcher(thread.frames().get(thread.frames().size() - 1)).matches();
   }
 
   private static String stageOfPool(String pool) {

@@ -40,6 +40,7 @@ class SerialWorkTest {
         List.of(
             dump(thread(SHARED, 0, "RUNNABLE", http, actor, "akka.dispatch.Mailbox.run")),
             dump(thread(SHARED, 0, "RUNNABLE", actor, http, "akka.dispatch.Mailbox.run")),
+            dump(thread(SHARED, 0, "RUNNABLE", "sun.nio.ch.Net.write0(Native Method)", actor)),
             dump(thread(SHARED, 0, "WAITING (parking)", actor)));
 
     SerialWork work = SerialWork.of(cpu(50, 50, 50, 50), cpu(650, 350, 150, 950), 100, sampled);

@@ -106,10 +106,18 @@ public final class BenchCommand implements Callable<Integer> {
       if (checkout == null) {
         measureOwnRing(workspace);
       } else {
-        compare(workspace, Build.inSources("the other build", checkout));
+        compare(workspace, other(checkout));
       }
     }
     return report.print(options.json());
+  }
+
+  private static Build other(Path checkout) {
+    try {
+      return Build.inSources("the other build", checkout);
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.LOCAL, "--against: " + e.getMessage());
+    }
   }
 
   private void measureOwnRing(Workspace workspace) throws IOException, InterruptedException {
