@@ -183,6 +183,7 @@ public final class Workspace implements AutoCloseable {
     }
     List<ProcessHandle> children = process.descendants().toList();
     process.destroy();
+    children.forEach(ProcessHandle::destroy); // A shell handles a signal only once they have ended.
     try {
       boolean unused = process.waitFor(GRACE.toSeconds(), TimeUnit.SECONDS);
     } finally {
