@@ -1,5 +1,9 @@
 package io.countersign.deploy.fuzz;
 
+import com.nimbusds.jose.JOSEException;
+import io.countersign.client.internal.link.JoseParts;
+import io.countersign.protocol.internal.link.SuiteParts;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -32,9 +36,27 @@ public final class Entries {
     single("ring-records", RingRecords::new);
     single("satellites", Satellites::new);
     single("shares", ShareFiles::new);
+    ALL.put("arguments", Arguments::parts);
+    ALL.put("custody", Custodies::parts);
+    ALL.put("journals", Journals::parts);
+    ALL.put("key-stores", KeyStores::parts);
+    ALL.put("link-suites", Entries::linkSuites);
+    ALL.put("pki", Pki::parts);
+    ALL.put("records-v3", Records::parts);
+    ALL.put("releases", Releases::parts);
+    ALL.put("ring-files", RingFiles::parts);
+    ALL.put("service", ServiceInputs::parts);
+    ALL.put("signatures", SignatureFiles::parts);
+    ALL.put("statements", Statements::parts);
   }
 
   private Entries() {}
+
+  private static Map<String, Entry> linkSuites() throws JOSEException {
+    Map<String, Entry> parts = new HashMap<>(SuiteParts.parts());
+    parts.putAll(JoseParts.parts());
+    return parts;
+  }
 
   private static void single(String name, Supplier<Entry> entry) {
     ALL.put(name, () -> Map.of(name, entry.get()));

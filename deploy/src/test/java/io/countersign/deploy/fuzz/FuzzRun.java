@@ -73,15 +73,17 @@ public final class FuzzRun {
   }
 
   /**
-   * Tries the samples, of which at least one must be accepted, then {@link Extremes} of {@code
-   * longest} bytes, then mutated samples.
+   * Tries the samples, of which at least one must be accepted (of a {@link Part}, all), then {@link
+   * Extremes} of {@code longest} bytes, then mutated samples.
    */
   static Result run(Entry entry, long seed, long inputs, Duration most, int longest)
       throws IOException {
     FuzzRun run = new FuzzRun(entry);
     List<byte[]> samples = entry.samples();
     samples.forEach(run::give);
-    if (run.taken == 0) {
+    if (entry instanceof Part part) {
+      samples.forEach(sample -> run.requireTaken(part, sample));
+    } else if (run.taken == 0) {
       run.faults.put("samples", "no sample is taken: this entry tries nothing");
     }
     new Extremes(longest, samples.get(0)).forEach(run::give);
@@ -94,6 +96,14 @@ public final class FuzzRun {
       run.give(mutation.next());
     }
     return new Result(run.given, run.taken, run.slowest / 1_000_000, run.faults);
+  }
+
+  private void requireTaken(Part part, byte[] sample) {
+    try {
+      part.parser().parse(sample);
+    } catch (Exception e) {
+      faults.putIfAbsent("sample " + e, "a sample is refused: " + e + " for " + shown(sample));
+    }
   }
 
   private void give(byte[] octets) {

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +46,35 @@ public record Part(
     return of(Form.JSON, parser, Stream.of(samples).map(Json::write).toArray(byte[][]::new));
   }
 
+  /** Returns a part for a type that {@link Json} reads, and must read again once written. */
+  public static <T> Part stored(Class<T> type, Parser<T> parser, Object... samples) {
+    return json(
+        input -> {
+          T value = Json.read("fuzz", input, type);
+          same(value, Json.read("fuzz", Json.write(value), type));
+          parser.parse(value);
+        },
+        samples);
+  }
+
+  /**
+   * Returns a part for a compact JWS or JWE. An input is either the whole text, or, if it starts
+   * like JSON, the header before its encoding.
+   */
+  public static Part withHeader(String good, Parser<String> parser) {
+    int dot = good.indexOf('.');
+    return of(
+        Form.JSON,
+        input ->
+            parser.parse(
+                input.length > 0 && input[0] == '{'
+                    ? Base64.getUrlEncoder().withoutPadding().encodeToString(input)
+                        + good.substring(dot)
+                    : new String(input, StandardCharsets.UTF_8)),
+        Base64.getUrlDecoder().decode(good.substring(0, dot)),
+        Scene.utf8(good));
+  }
+
   /** Returns a part for an argument or a header, which has at most 128 KiB. */
   public static Part text(Parser<String> parser, String... samples) {
     return of(
@@ -74,6 +106,17 @@ public record Part(
     }
   }
 
+  /** Runs a check that the samples need not pass, and that may throw only this error. */
+  public static void refusedBy(Class<? extends RuntimeException> error, Runnable check) {
+    try {
+      check.run();
+    } catch (RuntimeException e) {
+      if (!error.isInstance(e)) {
+        throw e;
+      }
+    }
+  }
+
   /** Reports a fault unless a value that was written and read again is unchanged. */
   public static void same(Object before, Object after) {
     if (!before.equals(after)) {
@@ -87,6 +130,13 @@ public record Part(
     input[0] = (byte) type;
     System.arraycopy(content, 0, input, 1, content.length);
     return input;
+  }
+
+  /** Returns a sample for each choice, after the type byte that selects it. */
+  public static <T> byte[][] numbered(List<T> choices, Function<T, byte[]> sample) {
+    return IntStream.range(0, choices.size())
+        .mapToObj(i -> typed(i, sample.apply(choices.get(i))))
+        .toArray(byte[][]::new);
   }
 
   /** Returns the choice that the input's type byte selects. */

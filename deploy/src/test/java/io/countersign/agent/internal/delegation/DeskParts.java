@@ -1,0 +1,82 @@
+package io.countersign.agent.internal.delegation;
+
+import io.countersign.agent.internal.held.ClearKey;
+import io.countersign.deploy.fuzz.Form;
+import io.countersign.deploy.fuzz.KeyStores;
+import io.countersign.deploy.fuzz.Part;
+import io.countersign.deploy.fuzz.People;
+import io.countersign.deploy.fuzz.Scene;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.testing.TestDelegation;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+
+/** The fuzz target for the calls to a node's delegation desk. */
+public final class DeskParts implements DelegationDesk.Host {
+  private DeskParts() {}
+
+  @Override
+  public void audit(LogEntry entry) {}
+
+  @Override
+  public boolean isUsable(String serial) {
+    return true;
+  }
+
+  @Override
+  public ClearKey generate(String name, String invitation) {
+    throw new EvidenceException("invitation", "nobody was invited");
+  }
+
+  /** The desk holds no key, so it refuses each call after reading it. */
+  public static Part calls(Path folder) {
+    Map<String, UnaryOperator<byte[]>> routes =
+        new DelegationDesk(
+                KeyStores.NODE,
+                People.RING,
+                folder,
+                new DeskHistory(),
+                new DeskParts(),
+                Scene.CLOCK)
+            .routes();
+    TestDelegation made = new TestDelegation(People.CARDS, People.RING);
+    String certificate = made.plain("ada", "bo", Scene.NOW.plusSeconds(600));
+    String statement =
+        made.via(Statement.APPROVE, "ada", certificate, Scene.REQUEST, "bo").statements().get(0);
+    DeskCalls.Matter matter =
+        new DeskCalls.Matter(
+            Scene.REQUEST.jws().text(),
+            Octets.of(Scene.DOCUMENT),
+            Map.of("device-1", List.of()),
+            Map.of(),
+            60,
+            "");
+    List<Map.Entry<String, Object>> calls =
+        List.of(
+            Map.entry(DeskCalls.ACT, new DeskCalls.Act(statement, matter, DeskCalls.NO_KEY)),
+            Map.entry(DeskCalls.REVOKE, new DeskCalls.Revoke(made.revocation(certificate))),
+            Map.entry(
+                DeskCalls.ROLE,
+                new DeskCalls.NewRole("duty", List.of("ada"), "127.0.0.1:7443", "invitation")),
+            Map.entry(DeskCalls.SHARE, new DeskCalls.Share("duty", "ada", DeskCalls.NO_KEY)));
+    return Part.of(
+            Form.TYPED,
+            input ->
+                Part.refusedBy(
+                    EvidenceException.class,
+                    () -> {
+                      byte[] unused =
+                          Objects.requireNonNull(routes.get(Part.selected(calls, input).getKey()))
+                              .apply(Part.rest(input));
+                    }),
+            Part.numbered(calls, call -> Json.write(call.getValue())))
+        .upTo(DeskCalls.MAX_BYTES);
+  }
+}
