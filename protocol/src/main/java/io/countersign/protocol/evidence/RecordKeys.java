@@ -2,8 +2,8 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.engine.FastProvider;
 import io.countersign.protocol.engine.IdentityPublicKey;
+import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -11,7 +11,6 @@ import java.security.Provider;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.RSAPublicKeySpec;
@@ -56,10 +55,7 @@ public final class RecordKeys {
   public static X509Certificate certificate(String name, String hex) {
     try {
       byte[] der = Octets.ofHex(hex).toByteArray();
-      X509Certificate certificate =
-          (X509Certificate)
-              CertificateFactory.getInstance("X.509")
-                  .generateCertificate(new ByteArrayInputStream(der));
+      X509Certificate certificate = Certificates.parse(der);
       // Any other encoding would be pinned but never match what a peer presents.
       if (Arrays.equals(certificate.getEncoded(), der)) {
         return certificate;

@@ -1,11 +1,9 @@
 package io.countersign.client.ca;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Date;
@@ -51,9 +49,7 @@ final class Der {
 
   static X509Certificate certificate(byte[] der) {
     try {
-      return (X509Certificate)
-          CertificateFactory.getInstance("X.509")
-              .generateCertificate(new ByteArrayInputStream(der));
+      return io.countersign.protocol.internal.x509.Certificates.parse(der);
     } catch (CertificateException e) {
       throw new IllegalArgumentException("it is not an X.509 certificate, or is damaged", e);
     }

@@ -2,6 +2,7 @@ package io.countersign.client.ca;
 
 import io.countersign.client.ca.internal.NameText;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.x509.IpAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -18,7 +19,6 @@ import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.util.IPAddress;
 
 /** Parses and checks the names in a certificate. A bad one is an IllegalArgumentException. */
 final class Names {
@@ -112,7 +112,7 @@ final class Names {
         yield new GeneralName(GeneralName.dNSName, value.toLowerCase(Locale.ROOT));
       }
       case "ip" -> {
-        require(IPAddress.isValid(value), value, "an IP address");
+        require(IpAddresses.isValid(value), value, "an IP address");
         yield new GeneralName(GeneralName.iPAddress, value);
       }
       case "email" -> {

@@ -37,7 +37,7 @@ final class ServiceTls {
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
       factory.init(anchors);
       return factory.getTrustManagers();
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException | StackOverflowError e) {
       throw new IOException(
           file + " is not a certificate file of up to 1 MiB: name the service's or its CA's", e);
     }

@@ -2,8 +2,8 @@ package io.countersign.protocol.evidence.internal;
 
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPath;
 import java.security.cert.CertPathValidator;
@@ -15,7 +15,6 @@ import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
@@ -137,15 +136,7 @@ public record ManufacturerChain(String check, List<Maker> makers, Instant at) {
 
   /** Parses a certificate from DER in hex, and rejects any other data. */
   private static X509Certificate read(String hex) throws CertificateException {
-    byte[] der = Octets.ofHex(hex).toByteArray();
-    X509Certificate read =
-        (X509Certificate)
-            CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(der));
-    if (!Arrays.equals(read.getEncoded(), der)) {
-      throw new CertificateException("it contains data besides the DER certificate");
-    }
-    return read;
+    return Certificates.read(Octets.ofHex(hex));
   }
 
   private static Octets key(X509Certificate certificate) {

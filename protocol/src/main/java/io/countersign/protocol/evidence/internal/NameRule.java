@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence.internal;
 
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.x509.IpAddresses;
 import java.math.BigInteger;
 import java.net.IDN;
 import java.net.InetAddress;
@@ -22,7 +23,6 @@ import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.util.IPAddress;
 
 /**
  * A set of names that a key's limits permit or exclude, written {@code TYPE:VALUE}. A name in a
@@ -158,7 +158,7 @@ public sealed interface NameRule {
 
     private static Range parse(String text) {
       String[] parts = text.split("/", 2);
-      if (!IPAddress.isValid(parts[0]) || (parts.length == 2 && !parts[1].matches("\\d{1,3}"))) {
+      if (!IpAddresses.isValid(parts[0]) || (parts.length == 2 && !parts[1].matches("\\d{1,3}"))) {
         throw malformed(text, "an IP address or a range such as 10.0.0.0/8");
       }
       byte[] address =

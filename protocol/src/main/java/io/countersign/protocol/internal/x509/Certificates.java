@@ -59,6 +59,8 @@ public final class Certificates {
   private static final DateTimeFormatter LONG =
       DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
+  private static final byte INDEFINITE_LENGTH = (byte) 0x80;
+
   private Certificates() {}
 
   /**
@@ -160,14 +162,26 @@ public final class Certificates {
    * @throws CertificateException if it is malformed or has extra data
    */
   public static X509Certificate read(Octets der) throws CertificateException {
-    X509Certificate read =
-        (X509Certificate)
-            CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(der.toByteArray()));
+    X509Certificate read = parse(der.toByteArray());
     if (!Octets.of(read.getEncoded()).equals(der)) {
       throw new CertificateException("it contains data besides the DER certificate");
     }
     return read;
+  }
+
+  /**
+   * Parses the first certificate of the bytes.
+   *
+   * @throws CertificateException if it is malformed
+   */
+  public static X509Certificate parse(byte[] encoded) throws CertificateException {
+    // The JDK recurses for each nested value of indefinite length, until the stack overflows.
+    if (encoded.length > 1 && encoded[1] == INDEFINITE_LENGTH) {
+      throw new CertificateException("it is not in DER");
+    }
+    return (X509Certificate)
+        CertificateFactory.getInstance("X.509")
+            .generateCertificate(new ByteArrayInputStream(encoded));
   }
 
   private static Time time(long seconds) {

@@ -148,7 +148,7 @@ final class Archive implements AutoCloseable {
   void copy(JarEntry entry, OutputStream out) throws IOException {
     CRC32 crc = new CRC32();
     long size = 0;
-    try (InputStream in = jar.getInputStream(entry)) {
+    try (InputStream in = stream(entry)) {
       for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
         size += n;
         if (size > entry.getSize()) {
@@ -163,6 +163,14 @@ final class Archive implements AutoCloseable {
     } catch (ZipException | EOFException e) {
       throw refused(
           "is damaged at %s (%s)".formatted(Name.printable(entry.getName()), e.getMessage()));
+    }
+  }
+
+  private InputStream stream(JarEntry entry) throws ZipException {
+    try {
+      return jar.getInputStream(entry);
+    } catch (IOException e) { // When it verifies, Java first parses the manifest here.
+      throw new ZipException(Name.printable(String.valueOf(e.getMessage())));
     }
   }
 

@@ -211,7 +211,7 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
         throw new ParseException("not base64url", 0);
       }
       return JWSObject.parse(text);
-    } catch (ParseException e) {
+    } catch (ParseException | RuntimeException | StackOverflowError e) {
       throw bad("the JWS is damaged, cut or not signed");
     }
   }

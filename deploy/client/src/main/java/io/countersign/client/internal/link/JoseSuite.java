@@ -26,15 +26,16 @@ import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.util.Base64;
-import com.nimbusds.jose.util.X509CertChainUtils;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.link.LinkException;
 import io.countersign.protocol.internal.link.ReplayCache;
 import io.countersign.protocol.internal.link.TerminalCertificate;
+import io.countersign.protocol.internal.x509.Certificates;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
@@ -125,9 +126,13 @@ public final class JoseSuite {
     List<Base64> chain = request.getHeader().getX509CertChain();
     try {
       if (chain != null && !chain.isEmpty()) {
-        return X509CertChainUtils.parse(chain);
+        List<X509Certificate> parsed = new ArrayList<>();
+        for (Base64 der : chain) {
+          parsed.add(Certificates.parse(der.decode()));
+        }
+        return parsed;
       }
-    } catch (ParseException | RuntimeException e) {
+    } catch (CertificateException | RuntimeException e) {
       throw new LinkException("link:certificate", "x5c holds a damaged certificate");
     }
     throw new LinkException(
@@ -156,7 +161,7 @@ public final class JoseSuite {
     JWEObject jwe;
     try {
       jwe = JWEObject.parse(sealed.strip());
-    } catch (ParseException | RuntimeException e) {
+    } catch (ParseException | RuntimeException | StackOverflowError e) {
       throw new LinkException(
           "link:form", "the delivery is no compact JWE with a valid key: ask for another");
     }
@@ -165,7 +170,7 @@ public final class JoseSuite {
             "link:decryption",
             "the delivery is for another recipient, or was changed: ask for one for this terminal");
     JWEHeader header = jwe.getHeader();
-    if (!header.getAlgorithm().equals(wrapping(own))
+    if (!wrapping(own).equals(header.getAlgorithm())
         || !header.getEncryptionMethod().equals(EncryptionMethod.A256GCM)
         || header.getCompressionAlgorithm() != null) {
       throw notOurs;
@@ -211,7 +216,8 @@ public final class JoseSuite {
     JWSObject jws;
     try {
       jws = JWSObject.parse(text.strip());
-    } catch (ParseException | RuntimeException e) {
+    } catch (ParseException | RuntimeException | StackOverflowError e) {
+      // A key in the header may have certificates, which the JDK parses recursively.
       throw malformed;
     }
     if (!type.equals(jws.getHeader().getType())) {

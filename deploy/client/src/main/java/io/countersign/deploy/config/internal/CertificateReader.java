@@ -38,6 +38,8 @@ public final class CertificateReader {
       return read;
     } catch (CertificateException e) {
       throw new IOException(file + " is not a certificate: " + e.getMessage(), e);
+    } catch (StackOverflowError e) { // The JDK recurses once for each level of BER.
+      throw new IOException(file + " is not a certificate: it is nested too deeply");
     }
   }
 }

@@ -3,6 +3,7 @@ package io.countersign.service.internal.admin;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.internal.licence.Licence;
 import io.countersign.protocol.internal.licence.Statement;
+import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.ServiceException;
@@ -14,9 +15,7 @@ import io.countersign.service.internal.node.LifeCycle;
 import io.countersign.service.internal.policy.Caller;
 import io.countersign.service.internal.policy.Product;
 import io.countersign.service.internal.storage.Storage;
-import java.io.ByteArrayInputStream;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -126,10 +125,7 @@ public final class ReleaseActs {
     List<X509Certificate> parsed = new ArrayList<>();
     try {
       for (Octets der : chain) {
-        parsed.add(
-            (X509Certificate)
-                CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(der.toByteArray())));
+        parsed.add(Certificates.parse(der.toByteArray()));
       }
     } catch (CertificateException e) {
       throw ServiceException.badRequest("the chain holds a damaged certificate");

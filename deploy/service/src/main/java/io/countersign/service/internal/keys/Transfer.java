@@ -100,7 +100,7 @@ final class Transfer {
     JWEObject jwe;
     try {
       jwe = JWEObject.parse(text.replace("\uFEFF", "").strip());
-    } catch (ParseException | RuntimeException e) {
+    } catch (ParseException | RuntimeException | StackOverflowError e) {
       throw KeyException.refused("the wrapped key is not a JWE in compact serialization");
     }
     if (!JWEAlgorithm.Family.ECDH_ES.contains(jwe.getHeader().getAlgorithm())

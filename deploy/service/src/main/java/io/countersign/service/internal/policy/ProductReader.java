@@ -3,9 +3,8 @@ package io.countersign.service.internal.policy;
 import io.countersign.client.internal.link.JoseSuite;
 import io.countersign.client.internal.link.Terminal;
 import io.countersign.protocol.internal.link.Suite;
-import java.io.ByteArrayInputStream;
+import io.countersign.protocol.internal.x509.Certificates;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,10 +40,7 @@ final class ProductReader {
   private static Optional<X509Certificate> authority(Block block, String name) {
     try {
       byte[] der = Base64.getDecoder().decode(block.text(name).orElse(""));
-      X509Certificate certificate =
-          (X509Certificate)
-              CertificateFactory.getInstance("X.509")
-                  .generateCertificate(new ByteArrayInputStream(der));
+      X509Certificate certificate = Certificates.parse(der);
       if (certificate.getBasicConstraints() >= 0) {
         return Optional.of(certificate);
       }

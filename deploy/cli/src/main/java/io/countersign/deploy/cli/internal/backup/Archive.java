@@ -15,6 +15,7 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** The content of a backup: a ZIP stream of files and directories, without links or modes. */
 final class Archive {
@@ -44,12 +45,20 @@ final class Archive {
    */
   static void read(InputStream in, Visitor visitor) throws IOException {
     ZipInputStream zip = new ZipInputStream(in);
-    for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+    for (ZipEntry entry = next(zip); entry != null; entry = next(zip)) {
       String name = entry.getName();
       if (name.startsWith("/") || name.contains("\0") || ("/" + name + "/").contains("/../")) {
         throw new EvidenceException("backup", "it has a file outside its directory");
       }
       visitor.entry(name, zip);
+    }
+  }
+
+  private static @Nullable ZipEntry next(ZipInputStream zip) throws IOException {
+    try {
+      return zip.getNextEntry();
+    } catch (IllegalArgumentException e) {
+      throw new EvidenceException("backup", "the name of a file in it is not UTF-8");
     }
   }
 

@@ -1,0 +1,83 @@
+package io.countersign.deploy.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.client.internal.formats.FormatVerifier;
+import io.countersign.client.internal.link.JoseParts;
+import io.countersign.deploy.cli.internal.backup.BackupParts;
+import io.countersign.deploy.config.internal.CertificateReader;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.RecordKeys;
+import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Inputs that fuzzing found to end in an undocumented error. Each must be refused. */
+class FindingsTest {
+  /** Sequences of indefinite length, each inside the one before. */
+  private static final byte[] NESTED = HexFormat.of().parseHex("3080".repeat(30_000));
+
+  private static void refused(String entry, String part, byte[] input) throws IOException {
+    assertThat(Objects.requireNonNull(Entries.named(entry).get(part)).take(input)).isFalse();
+  }
+
+  @Test
+  void anIpv6AddressThatEndsTooEarly() throws IOException {
+    refused("arguments", "alternative-name", Scene.utf8("IP:2001:db8:"));
+    refused("arguments", "name-rule", Scene.utf8("ip:2001:db8:/32"));
+  }
+
+  @Test
+  void aCertificateThatIsNestedDeeply() throws IOException {
+    assertThatThrownBy(() -> Certificates.read(Octets.of(NESTED)))
+        .isInstanceOf(CertificateException.class);
+    assertThatThrownBy(() -> RecordKeys.certificate("amber", Octets.of(NESTED).hex()))
+        .isInstanceOf(EvidenceException.class);
+    Path file = ScratchFile.holding(NESTED);
+    assertThatThrownBy(() -> CertificateReader.read(file)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> CertificateAuthority.readCertificates(file))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void aDeliveryWithoutAnAlgorithm() throws Exception {
+    assertThat(JoseParts.parts().get("jose-delivery").take(Scene.utf8("{\"enc\":\"A256GCM\"}")))
+        .isFalse();
+  }
+
+  @Test
+  void aJarWithAMalformedManifest() throws IOException {
+    Path jar =
+        ScratchFile.holding(
+            Scene.zip(
+                Map.of(
+                    "META-INF/MANIFEST.MF",
+                    Scene.utf8("A: b\r\n\r\nC: d\r\n\r\n"),
+                    "META-INF/A.SF",
+                    Scene.DOCUMENT)));
+    assertThatThrownBy(
+            () ->
+                FormatVerifier.named("jar", jar)
+                    .verify(Optional.empty(), SampleKey.PUBLIC, Map.of()))
+        .isInstanceOfSatisfying(
+            FormatException.class,
+            e -> assertThat(e.kind()).isEqualTo(FormatException.Kind.BAD_SIGNATURE));
+  }
+
+  @Test
+  void aBackupWithANameThatIsNotUtf8() throws IOException {
+    byte[] zip = Scene.zip(Map.of("a", Scene.DOCUMENT));
+    zip[30] = (byte) 0x80; // The first name follows a header of 30 bytes.
+    assertThat(BackupParts.parts().get("backup-content").take(zip)).isFalse();
+  }
+}
