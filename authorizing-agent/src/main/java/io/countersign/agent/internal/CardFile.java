@@ -148,7 +148,14 @@ public final class CardFile {
   private static KeyStore emptyStore(char[] pin) throws GeneralSecurityException {
     return CharBuffer.wrap(pin).chars().allMatch(c -> c >= ' ' && c <= '~')
         ? KeyStore.getInstance("PKCS12")
-        : KeyStore.getInstance("PKCS12-AES256-AES128", new BouncyCastleProvider());
+        : AnyPin.emptyStore();
+  }
+
+  /** A class of its own, so that other cards do not make Java verify Bouncy Castle's signed JAR. */
+  private static final class AnyPin {
+    static KeyStore emptyStore() throws GeneralSecurityException {
+      return KeyStore.getInstance("PKCS12-AES256-AES128", new BouncyCastleProvider());
+    }
   }
 
   static CardException wrongPin(Path file, Exception e) {
