@@ -25,7 +25,6 @@ import java.security.cert.CertificateEncodingException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -176,23 +175,20 @@ public final class NewParty implements SeatParty {
 
   @Override
   public List<CeremonyMessage.Card> cards() throws IOException {
-    List<CeremonyMessage.Card> cards = new ArrayList<>();
-    for (Plan.Agent agent : plan.agentsAt(seat.name())) {
-      char[] pin = PinFile.read(keys().resolve(agent.name() + ".pin"));
-      Path file = keys().resolve(agent.name() + ".p12");
-      try (Card card = Card.open(file, agent.name(), pin)) {
-        cards.add(
-            new CeremonyMessage.Card(
-                agent.name(),
-                HexFormat.of().formatHex(card.publicKey().getEncoded()),
-                Card.made(file, agent.name(), pin).stream()
-                    .map(HexFormat.of()::formatHex)
-                    .toList()));
-      } finally {
-        Arrays.fill(pin, '\0');
-      }
+    return plan.agentsAt(seat.name()).parallelStream().map(agent -> card(agent.name())).toList();
+  }
+
+  private CeremonyMessage.Card card(String agent) {
+    char[] pin = PinFile.read(keys().resolve(agent + ".pin"));
+    Path file = keys().resolve(agent + ".p12");
+    try (Card card = Card.open(file, agent, pin)) {
+      return new CeremonyMessage.Card(
+          agent,
+          HexFormat.of().formatHex(card.publicKey().getEncoded()),
+          Card.made(file, agent, pin).stream().map(HexFormat.of()::formatHex).toList());
+    } finally {
+      Arrays.fill(pin, '\0');
     }
-    return cards;
   }
 
   /** Writes the files that the party needs to run, and moves it into place. */
