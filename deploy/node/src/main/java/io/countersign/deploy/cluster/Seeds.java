@@ -3,6 +3,11 @@ package io.countersign.deploy.cluster;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -17,7 +22,26 @@ import java.util.stream.IntStream;
  * their {@link #companions}.
  */
 public final class Seeds {
+  private static final int CONNECT_MILLIS = 200;
+
   private Seeds() {}
+
+  /**
+   * Returns true if every address refuses a connection. No cluster can exist there, so a
+   * coordinator need not wait for the seed timeout. An address that stays silent may hide a member.
+   */
+  public static boolean allRefuse(List<Endpoint> nodes) {
+    return nodes.stream().allMatch(Seeds::refuses);
+  }
+
+  private static boolean refuses(Endpoint node) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(node.host(), node.port()), CONNECT_MILLIS);
+      return false;
+    } catch (IOException e) {
+      return e instanceof ConnectException;
+    }
+  }
 
   /** Returns the seed addresses for the named party. */
   public static List<Endpoint> of(Ring ring, String self) {

@@ -27,6 +27,7 @@ import io.countersign.coordinator.shared.Database;
 import io.countersign.coordinator.shared.Lease;
 import io.countersign.coordinator.shared.SharedJournal;
 import io.countersign.coordinator.shared.SharedRecords;
+import io.countersign.deploy.cluster.Seeds;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
@@ -129,12 +130,22 @@ final class CoordinatorPart implements NodePart {
                         .formatted(ConfigUtil.quoteString(config.journal().toString()))));
   }
 
-  /** Returns true on the first start of the ring's only coordinator: no cluster can exist yet. */
+  /** Returns true for the ring's only coordinator on its first start, or if no other node runs. */
   @Override
   public boolean foundsCluster() {
     return keys.ring().parties(Role.COORDINATOR).size() == 1
-        && keys.ring().history(name).size() == 1
-        && log.isFirstLife();
+        && (isFirstStart() || Seeds.allRefuse(otherNodes()));
+  }
+
+  private boolean isFirstStart() {
+    return keys.ring().history(name).size() == 1 && log.isFirstLife();
+  }
+
+  private List<Endpoint> otherNodes() {
+    return keys.ring().parties().stream()
+        .filter(party -> keys.ring().isInCluster(party) && !party.name().equals(name))
+        .map(party -> Endpoint.parse(party.address()))
+        .toList();
   }
 
   private record Bound(@Nullable ServerBinding binding, @Nullable Throwable failure) {}

@@ -20,7 +20,7 @@ interface NodePart {
     return ConfigFactory.empty();
   }
 
-  /** Returns true if the ring cannot have a cluster yet, so the node may form one immediately. */
+  /** Returns true if the ring cannot have a cluster now, so the node may form one immediately. */
   default boolean foundsCluster() {
     return false;
   }

@@ -6,6 +6,11 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.testing.TestRing;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +35,20 @@ class SeedsTest {
         .doesNotContain(second)
         .hasSize(all.size() - 1)
         .isSubsetOf(all);
+  }
+
+  @Test
+  void oneNodeThatListensMayBeAMemberOfACluster() throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (Socket bound = new Socket();
+        ServerSocket listening = new ServerSocket(0, 1, loopback)) {
+      bound.bind(new InetSocketAddress(loopback, 0));
+      Endpoint stopped = new Endpoint("127.0.0.1", bound.getLocalPort());
+      Endpoint running = new Endpoint("127.0.0.1", listening.getLocalPort());
+
+      assertThat(Seeds.allRefuse(List.of(stopped, stopped))).isTrue();
+      assertThat(Seeds.allRefuse(List.of(stopped, running))).isFalse();
+    }
   }
 
   @Test
