@@ -104,11 +104,12 @@ final class SmallCluster {
   private static ActorSystem<Void> start(
       Endpoint self, Endpoint seed, Role role, SSLContext tls, Behavior<Void> guardian) {
     ClusterSettings settings = new ClusterSettings(NAME, self, role, List.of(seed));
+    AkkaClassLoader loader = AkkaClassLoader.of(role);
     return ActorSystem.create(
         guardian,
         NAME,
         ActorSystemSetup.create(
-            BootstrapSetup.create(settings.toConfig()).withClassloader(AkkaClassLoader.INSTANCE),
+            BootstrapSetup.create(settings.toConfig(self, loader)).withClassloader(loader),
             SSLEngineProviderSetup.create(created -> new Loopback(tls))));
   }
 

@@ -138,6 +138,11 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           prune-gossip-tombstones-after = 2 h
           # Names settings that must be equal on all nodes; none of ours are.
           configuration-compatibility-check.enforce-on-join = off
+          # For each attempt to join, both sides would copy all of these and then discard them.
+          configuration-compatibility-check.sensitive-config-paths.countersign = [
+            "akka.actor", "akka.http", "akka.io", "akka.persistence", "akka.remote", "akka.serialization"
+            "akka.stream", "akka.coordinated-shutdown", "countersign", "jdbc", "slick", "ssl-config"
+          ]
           # Downing is slow, so heartbeats can be infrequent. At the default rate they are most
           # of an idle node's CPU use.
           failure-detector {
@@ -192,6 +197,15 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
    * @param bind the local address of its socket
    */
   public Config toConfig(Endpoint bind) {
+    return toConfig(bind, AkkaClassLoader.INSTANCE);
+  }
+
+  /**
+   * Returns the settings for an actor system with this class loader.
+   *
+   * @param bind the local address of its socket
+   */
+  public Config toConfig(Endpoint bind, AkkaClassLoader loader) {
     String seedNodes =
         seeds.stream()
             .map(this::address)
@@ -219,16 +233,17 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
                 seedNodes);
     return ConfigFactory.parseString(own)
         .withFallback(ConfigFactory.parseString(FIXED))
-        .withFallback(defaults())
+        .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
         .resolve();
   }
 
   /** Loads the libraries' defaults into their cache. */
   public static void readDefaults() {
-    Config unused = defaults();
+    readDefaults(AkkaClassLoader.INSTANCE);
   }
 
-  private static Config defaults() {
-    return ConfigFactory.defaultReferenceUnresolved(AkkaClassLoader.INSTANCE);
+  /** Loads the defaults that this class loader shows into their cache. */
+  public static void readDefaults(AkkaClassLoader loader) {
+    Config unused = ConfigFactory.defaultReferenceUnresolved(loader);
   }
 }

@@ -12,6 +12,7 @@ import io.countersign.deploy.cluster.ClusterSettings;
 import io.countersign.deploy.cluster.PinnedSslEngineProvider;
 import io.countersign.deploy.cluster.RingSetup;
 import io.countersign.deploy.cluster.Seeds;
+import io.countersign.deploy.cluster.internal.QuietStart;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
@@ -82,7 +83,7 @@ public final class NodeMain {
     try {
       NodeConfig config = NodeConfigReader.read(conf);
       if (hasActors(config)) {
-        readAhead();
+        readAhead(AkkaClassLoader.of(config.role()));
       }
       try (NodeKeys keys = NodeKeys.open(config, clock)) {
         return new NodeMain(conf, Moves.applied(config, keys.ring()), keys, clock, parts)
@@ -117,9 +118,10 @@ public final class NodeMain {
    * Preloads Akka's defaults and the software hash in the background, to start faster. Errors
    * surface later, where the value is used.
    */
-  private static void readAhead() {
+  private static void readAhead(AkkaClassLoader loader) {
     CompletableFuture<Void> unused =
-        CompletableFuture.runAsync(ClusterSettings::readDefaults).thenRun(SoftwareHash::readAhead);
+        CompletableFuture.runAsync(() -> ClusterSettings.readDefaults(loader))
+            .thenRun(SoftwareHash::readAhead);
   }
 
   /** Makes this node's build known. A node outside the cluster notes it in its folder. */
@@ -252,9 +254,10 @@ public final class NodeMain {
 
   private ActorSystem<Void> start(NodePart part, NodeKeys keys, ClusterSettings settings) {
     RingTls tls = new RingTls(keys.tls(), keys.ring(), PeerPolicy.cluster(keys.ring()), clock);
+    AkkaClassLoader loader = AkkaClassLoader.of(config.role());
     ActorSystemSetup setup =
         ActorSystemSetup.create(
-            BootstrapSetup.create(akka(part, settings)).withClassloader(AkkaClassLoader.INSTANCE),
+            BootstrapSetup.create(akka(part, settings, loader)).withClassloader(loader),
             SSLEngineProviderSetup.create(
                 system -> new PinnedSslEngineProvider(tls, ClusterSettings.MAXIMUM_FRAME)),
             new JournalSetup(parts::journal),
@@ -283,12 +286,13 @@ public final class NodeMain {
     }
   }
 
-  private Config akka(NodePart part, ClusterSettings settings) {
+  private Config akka(NodePart part, ClusterSettings settings, AkkaClassLoader loader) {
     Config own =
         config.isBehindMessageServer()
             ? ConfigFactory.parseString("akka.actor.provider = local")
             : part.settings();
-    return own.withFallback(settings.toConfig(config.bind().listen()));
+    return own.withFallback(QuietStart.settings(config.role(), clock.instant()))
+        .withFallback(settings.toConfig(config.bind().listen(), loader));
   }
 
   private void ending(NodeExit how, String why) {
