@@ -9,7 +9,7 @@ import java.util.List;
  * as on the command line.
  */
 public enum Compilers {
-  /** C1 only, with little inlining: for a ring that runs for about a minute. */
+  /** C1 only, late and with little inlining: for a ring that runs for about a minute. */
   brief,
   /** C1 only. */
   quick,
@@ -19,9 +19,14 @@ public enum Compilers {
    */
   both;
 
+  /** Most methods that reach the default thresholds while a JVM starts are hardly used again. */
+  static final List<String> LEAST =
+      List.of("-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=6", "-XX:CompileThresholdScaling=5");
+
   /**
    * Returns the JVM options for a node. BigInteger is nine times slower under C1, so the {@code
    * java} engine keeps the JVM's defaults. So does a service, whose calls are all Java code.
+   * Heartbeat sources and satellites do too little to repay any tuning for speed.
    *
    * @param engine name of the arithmetic engine in use
    */
@@ -39,8 +44,8 @@ public enum Compilers {
           "-XX:FreqInlineSize=100",
           "-XX:InlineSmallCode=1000");
     }
-    return List.of(
-        "-XX:TieredStopAtLevel=1",
-        this == brief ? "-XX:C1MaxInlineSize=6" : "-XX:C1InlineStackLimit=20");
+    return this == brief || role == Role.HEARTBEAT || role == Role.SATELLITE
+        ? LEAST
+        : List.of("-XX:TieredStopAtLevel=1", "-XX:C1InlineStackLimit=20");
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.local;
 
+import io.countersign.deploy.cluster.internal.QuietStart;
 import io.countersign.deploy.local.internal.BuildChoice;
 import io.countersign.deploy.local.internal.LabJar;
 import io.countersign.protocol.engine.Engines;
@@ -9,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,8 +23,8 @@ import java.util.stream.Collectors;
  * sharing (CDS) archive. A node gets those of its {@link BuildChoice}, if it has one.
  */
 public final class JavaCommand implements NodeCommand {
-  /** In megabytes. A console relays documents and inboxes for many pages at once. */
-  private static final int CONSOLE_HEAP = 256;
+  /** In megabytes, for a coordinator, service or console, which serves many clients at once. */
+  private static final int SERVER_HEAP = 256;
 
   /** System property with the path of the CDS archive, if any. Set by {@code bin/countersign}. */
   public static final String ARCHIVE_PROPERTY = "countersign.archive";
@@ -37,6 +40,7 @@ public final class JavaCommand implements NodeCommand {
   private final boolean endWithParent;
   private final Surroundings surroundings;
   private final Compilers compilers;
+  private final Instant quietUntil;
 
   /**
    * A hook that customizes a node's process, for example with a wrapper command or environment
@@ -57,24 +61,33 @@ public final class JavaCommand implements NodeCommand {
 
   /** Creates a command that passes each process through a hook before starting it. */
   public JavaCommand(boolean endWithParent, Surroundings surroundings) {
-    this(endWithParent, surroundings, Compilers.quick);
+    this(endWithParent, surroundings, Compilers.quick, Instant.EPOCH);
   }
 
-  private JavaCommand(boolean endWithParent, Surroundings surroundings, Compilers compilers) {
+  private JavaCommand(
+      boolean endWithParent, Surroundings surroundings, Compilers compilers, Instant quietUntil) {
     this.endWithParent = endWithParent;
     this.surroundings = surroundings;
     this.compilers = compilers;
+    this.quietUntil = quietUntil;
   }
 
   /** Returns a copy with these compiler settings. The default is {@link Compilers#quick}. */
   public JavaCommand with(Compilers others) {
-    return new JavaCommand(endWithParent, surroundings, others);
+    return new JavaCommand(endWithParent, surroundings, others, quietUntil);
+  }
+
+  /**
+   * Returns a copy whose nodes postpone their gossip for this long from now: a {@link QuietStart}.
+   */
+  public JavaCommand quietFor(Duration time) {
+    return new JavaCommand(endWithParent, surroundings, compilers, Instant.now().plus(time));
   }
 
   @Override
   public Process start(RingFolder.NodeFolder node) throws IOException {
     Role role = node.role().orElse(Role.DEVICE);
-    int heap = node.servesConsole() ? CONSOLE_HEAP : heapMegabytes(role);
+    int heap = node.servesConsole() ? SERVER_HEAP : heapMegabytes(role);
     Path out = node.run().resolve("node.out");
     List<String> warnings = new ArrayList<>();
     Optional<Path> build = new BuildChoice(node.config()).verified(warnings::add);
@@ -84,6 +97,7 @@ public final class JavaCommand implements NodeCommand {
     List<String> command = build.isPresent() ? java(heap, build.get()) : java(heap);
     command.addAll(1, compilers.options(role, inUse(node.engine())));
     command.addAll(collecting(heap));
+    command.add("-D" + QuietStart.PROPERTY + "=" + quietUntil.toEpochMilli());
     command.add("-Dcountersign.run=" + node.run());
     command.add("-D" + LOG_FORM + "=" + System.getProperty(LOG_FORM, "text"));
     command.addAll(List.of(MAIN, "node", "run", "--conf", node.config().toString()));
@@ -105,16 +119,25 @@ public final class JavaCommand implements NodeCommand {
 
   /**
    * Returns options for fewer and cheaper garbage collections under load. Objects that survive one
-   * collection are retained requests, so they are tenured at once. Huge pages exist only on Linux.
+   * collection are retained requests, so they are tenured at once. The young generation and huge
+   * pages are resident in full, so only servers get much of either. Not every JVM has huge pages or
+   * can trim its native heap.
    */
   private static List<String> collecting(int heapMegabytes) {
-    return List.of(
-        "-Xms" + heapMegabytes / 2 + "m",
-        "-XX:MaxTenuringThreshold=1",
-        "-XX:MinHeapFreeRatio=40",
-        "-XX:MaxHeapFreeRatio=70",
-        "-XX:+IgnoreUnrecognizedVMOptions",
-        "-XX:+UseTransparentHugePages");
+    List<String> options =
+        new ArrayList<>(
+            List.of(
+                "-Xms" + heapMegabytes / 2 + "m",
+                "-XX:MaxTenuringThreshold=1",
+                "-XX:MinHeapFreeRatio=40",
+                "-XX:MaxHeapFreeRatio=70",
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "-XX:TrimNativeHeapInterval=5000"));
+    options.add(
+        heapMegabytes == SERVER_HEAP
+            ? "-XX:+UseTransparentHugePages"
+            : "-XX:NewSize=" + heapMegabytes / 12 + "m");
+    return options;
   }
 
   private static String inUse(String engine) {
@@ -199,9 +222,16 @@ public final class JavaCommand implements NodeCommand {
     return command;
   }
 
+  /** Like {@link #self}, for a process that mostly waits. */
+  static List<String> idle(int heapMegabytes, List<String> arguments) {
+    List<String> command = self(heapMegabytes, arguments);
+    command.addAll(1, Compilers.LEAST);
+    return command;
+  }
+
   private static int heapMegabytes(Role role) {
     return switch (role) {
-      case COORDINATOR, SERVICE -> 256;
+      case COORDINATOR, SERVICE -> SERVER_HEAP;
       case HEARTBEAT -> 32;
       default -> 96;
     };

@@ -48,7 +48,7 @@ public final class LocalRing {
   public boolean startSupervisor(Path home, String ring, Compilers compilers)
       throws IOException, InterruptedException, SupervisionException {
     return startSupervisor(
-        JavaCommand.self(
+        JavaCommand.idle(
             SUPERVISOR_HEAP,
             List.of(
                 "ring",

@@ -35,10 +35,11 @@ public final class Supervisor implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /**
-   * Delay between starts. Many JVMs that start at once on few cores make each other's connections
-   * time out.
+   * Delay between starts: most of a start's CPU time, divided among the cores. Many JVMs that start
+   * at once on few cores make each other's connections time out.
    */
-  private static final Duration START_GAP = Duration.ofMillis(1200);
+  private static final Duration START_GAP =
+      Duration.ofMillis(1600).dividedBy(Runtime.getRuntime().availableProcessors());
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
@@ -213,6 +214,8 @@ public final class Supervisor implements AutoCloseable {
       }
       nextStartNanos = System.nanoTime() + watched.gap.toNanos();
       spawn(watched);
+      ScheduledFuture<?> unused =
+          thread.schedule(() -> poll(), watched.gap.toNanos(), TimeUnit.NANOSECONDS);
     }
   }
 

@@ -8,6 +8,7 @@ import io.countersign.deploy.cli.internal.ring.Readiness;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
+import io.countersign.deploy.cluster.internal.QuietStart;
 import io.countersign.deploy.local.Compilers;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.LocalPlan;
@@ -92,7 +93,10 @@ public final class DemoCommand implements Callable<Integer> {
             ? Optional.of(new ConsoleVisit(RingOptions.of(home, RING, true)))
             : Optional.empty();
     Supervisor supervisor =
-        new Supervisor(ring, new JavaCommand(true).with(Compilers.brief), stages::detail);
+        new Supervisor(
+            ring,
+            new JavaCommand(true).with(Compilers.brief).quietFor(QuietStart.LONGEST),
+            stages::detail);
     try (Session session = Session.open(ring)) {
       stages.begin("== 2. " + ring.nodeNames().size() + " processes on loopback");
       DemoProcesses.lines(session.ring()).forEach(line -> Console.say("   " + line));

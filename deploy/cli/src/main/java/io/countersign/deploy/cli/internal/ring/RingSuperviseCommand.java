@@ -8,6 +8,7 @@ import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.Supervision;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -22,6 +23,9 @@ import picocli.CommandLine.Mixin;
     description = "Run a local ring in the foreground and restart failed nodes.",
     mixinStandardHelpOptions = true)
 final class RingSuperviseCommand implements Callable<Integer> {
+  /** About the CPU time that a node takes to start. */
+  private static final Duration NODE_START = Duration.ofMillis(2500);
+
   @Mixin private RingOptions options = new RingOptions();
 
   @Mixin private CompilerOptions compiling = new CompilerOptions();
@@ -29,10 +33,14 @@ final class RingSuperviseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     RingFolder ring = options.existing();
+    Duration starting =
+        NODE_START
+            .multipliedBy(ring.nodeNames().size())
+            .dividedBy(Runtime.getRuntime().availableProcessors());
     Optional<Supervision> supervision =
         Supervision.take(
             ring,
-            new JavaCommand(false).with(compiling.compilers()),
+            new JavaCommand(false).with(compiling.compilers()).quietFor(starting),
             line -> Console.say(Instant.now() + " " + line));
     if (supervision.isEmpty()) {
       throw new CommandFailure(
