@@ -1,9 +1,12 @@
 package io.countersign.deploy.chaos;
 
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.judge.Judge;
 import io.countersign.deploy.judge.Verdict;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.LocalPlan;
+import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -16,19 +19,23 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * A chaos test on real processes. Creates a temporary ring, injects faults while clients request
@@ -94,9 +101,11 @@ public final class ChaosDrill {
           throw new IOException("the ring is not up after " + START.toSeconds() + " s");
         }
         Files.writeString(report.resolve("public.pem"), pem(ring.ring()));
-        runWorkloadWithFaults(ring, stage.cards(), faults, history);
+        runWorkloadWithFaults(ring, stage, faults, history);
       } finally {
-        keepOutput(folder);
+        for (String node : folder.nodeNames()) {
+          keepOutput(folder.node(node), report);
+        }
       }
       collect(folder);
     }
@@ -105,42 +114,86 @@ public final class ChaosDrill {
   }
 
   private void runWorkloadWithFaults(
-      ChaosRing ring, Path cards, FaultCatalog faults, HistoryWriter history)
+      ChaosRing ring, DrillEnvironment stage, FaultCatalog faults, HistoryWriter history)
+      throws IOException, InterruptedException {
+    AtomicBoolean settled = new AtomicBoolean();
+    try (Approvers people =
+        new Approvers(settings.plan(), stage.cards(), ring, history, settled::get, clock)) {
+      FaultBudget budget =
+          new FaultBudget(settings.plan().threshold(), Set.copyOf(ring.coordinators()));
+      Path output = PrivateFiles.folder(report.resolve("output"));
+      Operator operator = new Operator(ring, people, work, output.resolve("operator.log"));
+      MemberChanges members = new MemberChanges(operator, people);
+      ShareChanges shares = new ShareChanges(settings.plan(), ring, operator, budget);
+      stage.addChanges(
+          faults,
+          members,
+          shares,
+          new Restores(ring, operator, shares, people, budget, work, report));
+      progress.accept("enrolling the people who approve");
+      members.enrolPeople(settings.plan());
+      history.add(
+          "begin",
+          Map.of(
+              "title", settings.title(), "key", LocalPlan.MAIN, "machines", machines(ring.ring())));
+
+      List<Client.Open> asked = signUnderFaults(ring, people, faults, budget, history);
+      history.add("healed", Map.of());
+      heal(ring, people);
+      progress.accept("checking the final state of " + asked.size() + " requests");
+      new FinalCheck(ring, people, history).settle(asked, SETTLE);
+      settled.set(true);
+      awaitDecisions(people);
+    }
+  }
+
+  /** Runs the clients and nemeses, and returns all requests. */
+  private List<Client.Open> signUnderFaults(
+      ChaosRing ring,
+      Approvers people,
+      FaultCatalog faults,
+      FaultBudget budget,
+      HistoryWriter history)
       throws IOException, InterruptedException {
     Random random = new Random(settings.seed());
     long end = System.nanoTime() + settings.length().toNanos();
-    long deadline = end + HEAL.plus(SETTLE).toNanos();
-    history.add(
-        "begin",
-        Map.of(
-            "title", settings.title(), "key", LocalPlan.MAIN, "machines", machines(ring.ring())));
+    FaultTally tally = new FaultTally();
     List<Client> clients = new ArrayList<>();
-    BooleanSupplier over = () -> System.nanoTime() > end || isEnough(clients);
-    try (Approvers approvers =
-        Approvers.open(
-            settings.plan(), cards, ring, history, () -> System.nanoTime() > deadline, clock)) {
-      for (int i = 0; i < settings.clients(); i++) {
-        Random own = new Random(random.nextLong());
-        clients.add(new Client(ring, approvers, history, own, settings.pauseMillis(), over));
-      }
-      List<Callable<Boolean>> all = new ArrayList<>(clients);
-      FaultBudget bounds =
-          new FaultBudget(settings.plan().threshold(), Set.copyOf(ring.coordinators()));
-      AtomicInteger numbers = new AtomicInteger();
-      for (int i = 0; i < settings.nemeses() && !faults.kinds().isEmpty(); i++) {
-        Random own = new Random(random.nextLong());
-        all.add(new Nemesis(ring, faults, bounds, history, numbers, own, progress, over));
-      }
-      runConcurrently(all);
-      history.add("healed", Map.of());
-      heal(ring, approvers);
+    BooleanSupplier over = () -> System.nanoTime() > end || isEnough(clients, tally, faults);
+    // A change that has begun is finished under load and faults.
+    BooleanSupplier quiet = () -> over.getAsBoolean() && !tally.isChanging();
+    for (int i = 0; i < settings.clients(); i++) {
+      Random own = new Random(random.nextLong());
+      clients.add(new Client(ring, people, history, own, settings.pauseMillis(), quiet));
     }
-    List<Client.Open> asked = clients.stream().flatMap(one -> one.asked().stream()).toList();
-    progress.accept("checking the final state of " + asked.size() + " requests");
-    new FinalCheck(ring, history).settle(asked, SETTLE);
+    Map<Boolean, List<String>> byOperator =
+        faults.kinds().stream().collect(Collectors.partitioningBy(Settings.CHANGES::contains));
+    List<List<String>> nemeses =
+        new ArrayList<>(
+            Collections.nCopies(settings.nemeses(), byOperator.getOrDefault(false, List.of())));
+    if (settings.nemeses() > 0) {
+      nemeses.add(byOperator.getOrDefault(true, List.of()));
+    }
+    nemeses.removeIf(List::isEmpty);
+    if (nemeses.isEmpty() && settings.faultCount() > 0) {
+      throw new IOException(
+          "--fault-count cannot be reached without faults: change --faults or --at-once");
+    }
+    List<Callable<Boolean>> all = new ArrayList<>(clients);
+    for (List<String> kinds : nemeses) {
+      Random own = new Random(random.nextLong());
+      BooleanSupplier stop = Settings.CHANGES.containsAll(kinds) ? over : quiet;
+      all.add(new Nemesis(ring, faults, kinds, budget, history, tally, own, progress, stop));
+    }
+    runConcurrently(all);
+    return clients.stream().flatMap(one -> one.asked().stream()).toList();
   }
 
-  private boolean isEnough(List<Client> clients) {
+  private boolean isEnough(List<Client> clients, FaultTally tally, FaultCatalog faults) {
+    if (settings.faultCount() > 0) {
+      return tally.hasReached(settings.faultCount(), faults.kinds())
+          && clients.stream().mapToInt(Client::signed).sum() >= settings.documents();
+    }
     return settings.documents() > 0
         && clients.stream().mapToInt(one -> one.asked().size()).sum() >= settings.documents();
   }
@@ -150,19 +203,27 @@ public final class ChaosDrill {
     if (!ring.awaitAll(HEAL)) {
       progress.accept("not all nodes are up " + HEAL.toSeconds() + " s after the last fault");
     }
+    awaitDecisions(approvers);
+  }
+
+  private static void awaitDecisions(Approvers approvers) throws InterruptedException {
     long end = System.nanoTime() + SETTLE.toNanos();
     while (!approvers.isDone() && System.nanoTime() < end) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 
-  /** Runs the tasks concurrently and waits for all of them. */
+  /** Runs the tasks concurrently and waits for all of them, or for the first failure. */
   private static void runConcurrently(List<Callable<Boolean>> all)
       throws IOException, InterruptedException {
     ExecutorService threads = Executors.newFixedThreadPool(all.size());
     try {
-      for (Future<Boolean> one : threads.invokeAll(all)) {
-        boolean unused = one.get();
+      CompletionService<Boolean> ended = new ExecutorCompletionService<>(threads);
+      for (Callable<Boolean> task : all) {
+        Future<Boolean> unused = ended.submit(task);
+      }
+      for (int i = 0; i < all.size(); i++) {
+        boolean unused = ended.take().get();
       }
     } catch (ExecutionException e) {
       throw new IOException("the drill failed: " + e.getCause(), e);
@@ -171,12 +232,10 @@ public final class ChaosDrill {
     }
   }
 
-  private List<String> machines(Ring ring) {
-    List<String> deciding =
-        Approvers.deciding(settings.plan()).stream().flatMap(List::stream).toList();
+  private static List<String> machines(Ring ring) {
     return ring.record().agents().stream()
+        .filter(agent -> !agent.node().isEmpty() && !agent.revoked())
         .map(RingRecord.AgentEntry::name)
-        .filter(name -> !deciding.contains(name))
         .toList();
   }
 
@@ -186,29 +245,36 @@ public final class ChaosDrill {
     return "-----BEGIN PUBLIC KEY-----\n" + text + "\n-----END PUBLIC KEY-----\n";
   }
 
-  /** Copies the nodes' console output, which shows why a node exited or did not rejoin. */
-  private void keepOutput(RingFolder folder) throws IOException {
-    for (String node : folder.nodeNames()) {
-      Path run = folder.node(node).run();
-      if (!Files.isDirectory(run)) {
-        continue;
-      }
-      Path kept = Files.createDirectories(report.resolve("output").resolve(node));
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(run, "*.{log,out}*")) {
-        for (Path file : files) {
-          Files.copy(file, kept.resolve(file.getFileName()));
-        }
+  /** Copies a node's console output, which shows why it exited or did not rejoin. */
+  static void keepOutput(RingFolder.NodeFolder node, Path report) throws IOException {
+    if (!Files.isDirectory(node.run())) {
+      return;
+    }
+    Path kept = Files.createDirectories(report.resolve("output").resolve(node.name()));
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(node.run(), "*.{log,out}*")) {
+      for (Path file : files) {
+        Files.copy(file, kept.resolve(file.getFileName()));
       }
     }
   }
 
-  /** Copies the audit logs and the configuration record for the judge. */
+  /** Copies a node's audit log for the judge. */
+  static void keepLog(RingFolder.NodeFolder node, Path report)
+      throws IOException, InterruptedException {
+    copy(node.path().resolve("log"), report.resolve("logs").resolve(node.name()));
+  }
+
+  private static void copy(Path from, Path to) throws IOException, InterruptedException {
+    SystemCommand.run("cp", "-r", from.toString(), to.toString());
+  }
+
+  /** Copies the audit logs and the configuration records for the judge. */
   private void collect(RingFolder folder) throws IOException, InterruptedException {
     for (String node : folder.nodeNames()) {
-      Path log = folder.node(node).path().resolve("log");
-      SystemCommand.run(
-          "cp", "-r", log.toString(), report.resolve("logs").resolve(node).toString());
+      keepLog(folder.node(node), report);
     }
+    Path first = NodeConfigReader.read(folder.coordinators().get(0).config()).recordFile();
+    copy(RecordFolder.beside(first).path(), report.resolve("records"));
     Files.write(
         report.resolve("ring.jws"),
         Files.readString(folder.record()).getBytes(StandardCharsets.US_ASCII));

@@ -1,5 +1,6 @@
 package io.countersign.deploy.chaos;
 
+import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
@@ -29,6 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The ring under test: its node processes and the API client that reaches them. */
 final class ChaosRing implements Closeable {
@@ -88,13 +91,84 @@ final class ChaosRing implements Closeable {
         config.folder().resolve("requests"), ring(), config.requester(), keys.identity(), clock);
   }
 
+  /** Returns the ring's status, after applying the configuration records that the drill lacks. */
+  StatusView status() throws InterruptedException {
+    StatusView status = api.status();
+    while (ring().sequence() < status.record()) {
+      long next = ring().sequence() + 1;
+      take(next, api.record(next).orElseThrow());
+    }
+    return status;
+  }
+
+  private synchronized void take(long sequence, String record) {
+    if (ring().sequence() < sequence) {
+      ring().take(ring().next(record));
+    }
+  }
+
+  /** Waits for a coordinator, and applies its records. */
+  void awaitRecords() throws IOException, InterruptedException {
+    if (!await(List.of(), Operator.PATIENCE, () -> false)) {
+      throw new IOException(
+          "no coordinator answered for " + Operator.PATIENCE.toMinutes() + " minutes");
+    }
+  }
+
+  /**
+   * Waits until no resharing is under way, and the devices that missed one are back.
+   *
+   * @return the keys of which a holder has no share
+   */
+  List<String> awaitOrders() throws IOException, InterruptedException {
+    long end = System.nanoTime() + Operator.PATIENCE.toNanos();
+    String obstacle = "";
+    while (System.nanoTime() < end) {
+      try {
+        CustodyView custody = api.custody();
+        StatusView status = status();
+        obstacle =
+            Stream.concat(
+                    custody.orders().stream().map(CustodyView.Order::text),
+                    status.devices().stream()
+                        .filter(device -> !isAnswering(device) && isAbsent(custody, device))
+                        .map(device -> device.name() + " is " + device.state()))
+                .collect(Collectors.joining("; "));
+        if (obstacle.isEmpty() && custody.record() == status.record()) {
+          return Stream.concat(
+                  custody.keys().stream()
+                      .filter(key -> !key.absent().isEmpty())
+                      .map(CustodyView.Key::name),
+                  status.devices().stream()
+                      .filter(ChaosRing::isAnswering)
+                      .flatMap(this::missingShares))
+              .distinct()
+              .toList();
+        }
+      } catch (ApiException e) {
+        obstacle = String.valueOf(e.getMessage());
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+    throw new IOException("the devices did not get their shares: " + obstacle);
+  }
+
+  private static boolean isAnswering(StatusView.DeviceView device) {
+    return device.state().equals(UP) || device.state().equals("no-shares");
+  }
+
+  private static boolean isAbsent(CustodyView custody, StatusView.DeviceView device) {
+    return custody.keys().stream().anyMatch(key -> key.absent().contains(device.name()));
+  }
+
   /** Waits until every node is up. Returns false on timeout. */
   boolean awaitAll(Duration wait) throws InterruptedException {
     return await(folder.nodeNames(), wait, () -> false);
   }
 
   /**
-   * Waits until the given nodes are up. A coordinator counts as up once it sees t devices.
+   * Waits until the given nodes are up. A coordinator counts as up once it sees t devices, and a
+   * device once it has all its shares.
    *
    * @param over ends the wait early when true
    */
@@ -104,7 +178,7 @@ final class ChaosRing implements Closeable {
     while (System.nanoTime() < end && !over.getAsBoolean()) {
       nodes.stream().filter(forked::contains).forEach(this::acceptRollback);
       try {
-        StatusView status = api.status();
+        StatusView status = status();
         if (nodes.stream().allMatch(node -> isUp(status, node))) {
           return true;
         }
@@ -150,10 +224,17 @@ final class ChaosRing implements Closeable {
     }
     return status.devices().stream()
             .filter(d -> d.name().equals(node))
-            .allMatch(d -> d.state().equals(UP))
+            .allMatch(d -> d.state().equals(UP) && missingShares(d).findAny().isEmpty())
         && status.agents().stream()
             .filter(a -> a.node().equals(node))
             .noneMatch(a -> a.state().equals("down"));
+  }
+
+  /** Returns the keys that a device holds by the record, and did not report as usable. */
+  private Stream<String> missingShares(StatusView.DeviceView device) {
+    return ring().keysOf(device.name()).stream()
+        .map(Ring.KeySet::name)
+        .filter(key -> device.keys().stream().noneMatch(share -> share.startsWith(key + "/")));
   }
 
   /** Stops the nodes. */

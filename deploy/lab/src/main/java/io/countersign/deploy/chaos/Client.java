@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -48,6 +49,7 @@ final class Client implements Callable<Boolean> {
   private final long pauseMillis;
   private final BooleanSupplier over;
   private final Queue<Open> asked = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger signed = new AtomicInteger();
 
   /** Creates a client that pauses {@code pauseMillis} between a response and its next request. */
   Client(
@@ -68,6 +70,11 @@ final class Client implements Callable<Boolean> {
   /** Returns all requests made so far. */
   List<Open> asked() {
     return List.copyOf(asked);
+  }
+
+  /** Returns the number of signatures received so far. */
+  int signed() {
+    return signed.get();
   }
 
   @Override
@@ -99,9 +106,10 @@ final class Client implements Callable<Boolean> {
     asked.add(open);
     long end = System.nanoTime() + TIMEOUT_NANOS;
     if (submit(open, end)) {
-      approvers.decide(open.scenario(), request, content, random);
+      long record = ring.ring().sequence();
+      approvers.decide(open, random);
       if (open.scenario() != ApprovalScenario.REFUSED) {
-        await(id, end);
+        await(open, record, end);
       }
     }
     requests.ended(wish);
@@ -120,15 +128,22 @@ final class Client implements Callable<Boolean> {
     return false;
   }
 
-  private void await(String id, long end) throws IOException, InterruptedException {
+  /** Waits for the end of a request on which the people decided under the given record. */
+  private void await(Open open, long record, long end) throws IOException, InterruptedException {
+    String id = open.request().id().hex();
+    long decidedUnder = record;
     while (System.nanoTime() < end && !over.getAsBoolean()) {
       try {
         RequestView view = ring.api().show(id, POLL);
         if (view.state().equals(RequestView.SIGNED)) {
           history.answered(id, ring.api().signature(id));
+          signed.incrementAndGet();
           return;
         } else if (view.over()) {
           return;
+        } else if (ring.ring().sequence() > decidedUnder) {
+          decidedUnder = ring.ring().sequence();
+          approvers.approveAgain(open);
         }
       } catch (ApiException e) {
         pauseOrThrow(e);

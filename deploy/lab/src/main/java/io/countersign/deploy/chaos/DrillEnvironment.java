@@ -6,6 +6,7 @@ import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.thresholdrsa.Threshold;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ final class DrillEnvironment implements Closeable {
   private final Path work;
   private final Hosts hosts = new Hosts();
   private final Optional<FakeTime> fakeTime = FakeTime.find();
+  private boolean hasImages;
 
   /** Creates the environment in the empty directory {@code work}. */
   DrillEnvironment(Settings settings, Path work) {
@@ -39,7 +41,7 @@ final class DrillEnvironment implements Closeable {
     return settings.shared().isEmpty();
   }
 
-  /** Returns the directory of the human approvers' cards. */
+  /** Returns the directory of the people's cards. */
   Path cards() {
     return work.resolve("people");
   }
@@ -67,7 +69,6 @@ final class DrillEnvironment implements Closeable {
       SystemCommand.run("cp", "-a", work.toString(), spare + ".new");
       PrivateFiles.move(Path.of(spare + ".new"), spare);
     }
-    Approvers.take(settings.plan(), ring, cards());
     return ring;
   }
 
@@ -119,9 +120,32 @@ final class DrillEnvironment implements Closeable {
     Optional<String> whyNot = settings.shared().or(() -> SystemCommand.missing(DiskFaults.NEEDS));
     if (whyNot.isEmpty() && settings.kinds().stream().anyMatch(kinds::containsKey)) {
       disks.place();
+      hasImages = true;
     }
     faults.add(whyNot, kinds);
     faults.add(SystemCommand.missing(DiskFaults.ERROR_NEEDS), Map.of("io-error", disks::failing));
+  }
+
+  /** Registers the faults that an operator brings about. Call it after {@link #prepare}. */
+  void addChanges(
+      FaultCatalog faults, MemberChanges members, ShareChanges shares, Restores restores) {
+    faults.add(
+        Optional.empty(),
+        Map.of(
+            "refresh", (node, random) -> shares.refresh(random),
+            "revoke", (node, random) -> members.revoke(random),
+            "replace-card", (node, random) -> members.replaceCard(random)));
+    Threshold shape = settings.plan().threshold();
+    Optional<String> noSpare =
+        shape.t() < shape.n() ? Optional.empty() : Optional.of("the ring has no spare device");
+    faults.add(noSpare, Map.of("reshare", (node, random) -> shares.reshare(random)));
+    faults.add(
+        hasImages
+            ? Optional.of("the nodes' directories are mounted disks; use --loopback")
+            : noSpare,
+        Map.of(
+            "restore", (node, random) -> restores.current(random),
+            "stale-restore", (node, random) -> restores.stale(random)));
   }
 
   @Override

@@ -5,9 +5,11 @@ import io.countersign.deploy.client.ApiException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,9 +21,11 @@ final class FinalCheck {
   private static final int NOT_FOUND = 404;
 
   private final ChaosRing ring;
+  private final Approvers approvers;
   private final HistoryWriter history;
 
-  FinalCheck(ChaosRing ring, HistoryWriter history) {
+  FinalCheck(ChaosRing ring, Approvers approvers, HistoryWriter history) {
+    this.approvers = approvers;
     this.ring = ring;
     this.history = history;
   }
@@ -32,7 +36,9 @@ final class FinalCheck {
    */
   void settle(List<Client.Open> all, Duration patience) throws IOException, InterruptedException {
     List<Client.Open> left = new ArrayList<>(all);
-    long end = System.nanoTime() + patience.toNanos();
+    // The first pass has no limit: it reads thousands of requests, and reminds the approvers.
+    long end = Long.MAX_VALUE;
+    Set<Client.Open> reminded = new HashSet<>();
     while (!left.isEmpty()) {
       boolean last = System.nanoTime() > end;
       for (Iterator<Client.Open> each = left.iterator(); each.hasNext(); ) {
@@ -46,8 +52,11 @@ final class FinalCheck {
         if (settled || last || open.scenario() == ApprovalScenario.REFUSED && !state.isEmpty()) {
           note(open.request().id().hex(), state);
           each.remove();
+        } else if (reminded.add(open)) {
+          approvers.approveAgain(open);
         }
       }
+      end = Math.min(end, System.nanoTime() + patience.toNanos());
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }

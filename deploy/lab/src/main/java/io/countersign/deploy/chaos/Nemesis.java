@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Injects faults one after another, cycling through all kinds, into nodes that the {@link
- * FaultBudget} allows. Several instances run concurrently.
+ * FaultBudget} allows. Several instances run concurrently, but only one has the {@link
+ * Settings#CHANGES}, which choose and reserve their own victims.
  */
 final class Nemesis implements Callable<Boolean> {
   private static final int STEP_MILLIS = 100;
@@ -28,21 +28,23 @@ final class Nemesis implements Callable<Boolean> {
 
   private final ChaosRing ring;
   private final FaultCatalog faults;
+  private final List<String> kinds;
   private final FaultBudget bounds;
   private final HistoryWriter history;
-  private final AtomicInteger numbers;
+  private final FaultTally tally;
   private final Random random;
   private final Consumer<String> progress;
   private final BooleanSupplier over;
   private final List<String> round = new ArrayList<>();
 
-  /** Creates a nemesis; {@code numbers} is the fault counter shared by all instances. */
+  /** Creates a nemesis; {@code tally} is shared by all instances. */
   Nemesis(
       ChaosRing ring,
       FaultCatalog faults,
+      List<String> kinds,
       FaultBudget bounds,
       HistoryWriter history,
-      AtomicInteger numbers,
+      FaultTally tally,
       Random random,
       Consumer<String> progress,
       BooleanSupplier over) {
@@ -50,7 +52,8 @@ final class Nemesis implements Callable<Boolean> {
     this.faults = faults;
     this.bounds = bounds;
     this.history = history;
-    this.numbers = numbers;
+    this.kinds = List.copyOf(kinds);
+    this.tally = tally;
     this.random = random;
     this.progress = progress;
     this.over = over;
@@ -60,14 +63,18 @@ final class Nemesis implements Callable<Boolean> {
   public Boolean call() throws IOException, InterruptedException {
     while (!over.getAsBoolean()) {
       if (round.isEmpty()) {
-        round.addAll(faults.kinds());
+        round.addAll(kinds);
         Collections.shuffle(round, random);
       }
       String kind = round.get(0);
       String node = victim(kind);
-      if (bounds.take(node)) {
-        round.remove(0);
-        harm(kind, node);
+      if (Settings.CHANGES.contains(kind)) {
+        harm(round.remove(0), node);
+      } else if (bounds.take(node)) {
+        ActiveFault done = harm(round.remove(0), node);
+        if (!ring.await(done.victims(), BACK, over) && !over.getAsBoolean()) {
+          progress.accept(done.victims() + " not up " + BACK.toSeconds() + " s after " + kind);
+        }
         bounds.free(node);
       }
       TimeUnit.MILLISECONDS.sleep(random.nextInt(PAUSE_MILLIS));
@@ -91,8 +98,8 @@ final class Nemesis implements Callable<Boolean> {
     return party.role() == Role.DEVICE;
   }
 
-  private void harm(String kind, String node) throws IOException, InterruptedException {
-    int number = numbers.incrementAndGet();
+  private ActiveFault harm(String kind, String node) throws IOException, InterruptedException {
+    int number = tally.begin(kind);
     long begin = System.currentTimeMillis();
     ActiveFault done = faults.of(kind).begin(node, random);
     try {
@@ -113,8 +120,7 @@ final class Nemesis implements Callable<Boolean> {
       }
       history.add("over", Map.of("number", number));
     }
-    if (!ring.await(done.victims(), BACK, over) && !over.getAsBoolean()) {
-      progress.accept(done.victims() + " not up " + BACK.toSeconds() + " s after " + kind);
-    }
+    tally.end(kind);
+    return done;
   }
 }

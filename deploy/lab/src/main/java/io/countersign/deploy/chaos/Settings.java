@@ -4,6 +4,7 @@ import io.countersign.deploy.local.RingPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The parameters of a chaos drill.
@@ -19,6 +20,8 @@ import java.util.Optional;
  * @param shared the reason why nodes cannot get their own hosts and disks; empty if this process
  *     has private network and mount namespaces
  * @param seed the seed of all random choices
+ * @param faultCount if not 0, the period ends early only after this many faults, one of each kind,
+ *     and {@code documents} signatures
  */
 public record Settings(
     RingPlan plan,
@@ -30,25 +33,48 @@ public record Settings(
     List<String> kinds,
     Optional<Duration> lasting,
     Optional<String> shared,
-    long seed) {
+    long seed,
+    int faultCount) {
+  /** The fault kinds that an operator brings about with the product's commands. */
+  static final List<String> CHANGES =
+      List.of("refresh", "reshare", "revoke", "replace-card", "restore", "stale-restore");
+
   /** All fault kinds, in display order. */
   public static final List<String> KINDS =
-      List.of(
-          "kill",
-          "pause",
-          "clock",
-          "deaf",
-          "cut",
-          "split",
-          "loss",
-          "delay",
-          "disk-full",
-          "io-error",
-          "power-cut",
-          "old-disk");
+      Stream.concat(
+              Stream.of(
+                  "kill",
+                  "pause",
+                  "clock",
+                  "deaf",
+                  "cut",
+                  "split",
+                  "loss",
+                  "delay",
+                  "disk-full",
+                  "io-error",
+                  "power-cut",
+                  "old-disk"),
+              CHANGES.stream())
+          .toList();
 
   public Settings {
     kinds = List.copyOf(kinds);
+  }
+
+  /** Creates settings without a number of faults. */
+  public Settings(
+      RingPlan plan,
+      Duration length,
+      int documents,
+      int clients,
+      long pauseMillis,
+      int nemeses,
+      List<String> kinds,
+      Optional<Duration> lasting,
+      Optional<String> shared,
+      long seed) {
+    this(plan, length, documents, clients, pauseMillis, nemeses, kinds, lasting, shared, seed, 0);
   }
 
   /** Returns a message naming the first missing program that virtual hosts need, if any. */

@@ -9,7 +9,9 @@
  *   <li>{@code Client} and {@code Approvers} generate the workload; {@code FinalCheck} collects
  *       each request's final state; {@code HistoryWriter} records it all.
  *   <li>{@code Nemesis} injects {@code ProcessFaults}, {@code NetworkFaults} and {@code DiskFaults}
- *       within a {@code FaultBudget}.
+ *       within a {@code FaultBudget}, and counts them in a {@code FaultTally}.
+ *   <li>{@code MemberChanges}, {@code ShareChanges} and {@code Restores} are the faults that the
+ *       {@code Operator} brings about with the product's commands.
  * </ul>
  */
 @NullMarked

@@ -53,9 +53,9 @@ final class DrillChaosCommand implements Callable<Integer> {
       names = "--minutes",
       paramLabel = "DURATION",
       converter = DurationConverter.Minutes.class,
-      defaultValue = "2",
-      description = "How long to inject faults (default: 2m; a bare number is minutes).")
-  private Duration minutes = Duration.ZERO;
+      description =
+          "How long to inject faults (default: 2m, or a day with --fault-count; a bare number is minutes).")
+  private Optional<Duration> minutes = Optional.empty();
 
   @Option(
       names = "--documents",
@@ -63,6 +63,14 @@ final class DrillChaosCommand implements Callable<Integer> {
       defaultValue = "0",
       description = "Stop after this many documents (default: no limit).")
   private int documents;
+
+  @Option(
+      names = "--fault-count",
+      paramLabel = "N",
+      defaultValue = "0",
+      description =
+          "Stop once there were this many faults, one of each kind, and --documents signatures.")
+  private int faultCount;
 
   @Option(
       names = "--seed",
@@ -76,7 +84,8 @@ final class DrillChaosCommand implements Callable<Integer> {
       paramLabel = "KIND",
       description =
           "Faults to inject: kill, pause, clock, deaf, cut, split, loss, delay, disk-full,"
-              + " io-error, power-cut, old-disk (default: all).")
+              + " io-error, power-cut, old-disk, refresh, reshare, revoke, replace-card, restore,"
+              + " stale-restore (default: all).")
   private List<String> kinds = Settings.KINDS;
 
   @Option(
@@ -92,7 +101,7 @@ final class DrillChaosCommand implements Callable<Integer> {
       names = "--at-once",
       paramLabel = "N",
       defaultValue = "2",
-      description = "Faults at the same time (default: 2).")
+      description = "Faults at the same time, besides one change or restore (default: 2).")
   private int atOnce;
 
   @Option(
@@ -147,7 +156,7 @@ final class DrillChaosCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (minutes.isZero() || clients < 1 || clients > MOST || atOnce < 0) {
+    if (length().isZero() || faultCount < 0 || clients < 1 || clients > MOST || atOnce < 0) {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "--minutes must be positive, --clients 1 to " + MOST + ", others not negative");
@@ -181,6 +190,10 @@ final class DrillChaosCommand implements Callable<Integer> {
     return exit;
   }
 
+  private Duration length() {
+    return minutes.orElse(faultCount > 0 ? Duration.ofDays(1) : Duration.ofMinutes(2));
+  }
+
   private boolean isApart() {
     return !apart.toString().isEmpty();
   }
@@ -189,7 +202,7 @@ final class DrillChaosCommand implements Callable<Integer> {
     Settings settings =
         new Settings(
             new RingPlan("chaos", 2048, new Threshold(threshold, devices)),
-            minutes,
+            length(),
             documents,
             clients,
             pause.toMillis(),
@@ -197,7 +210,8 @@ final class DrillChaosCommand implements Callable<Integer> {
             kinds,
             lasting.isZero() ? Optional.empty() : Optional.of(lasting),
             shared,
-            seed);
+            seed,
+            faultCount);
     Path report = PrivateFiles.folder(report());
     Verdict verdict = new ChaosDrill(settings, work, report, Console::say, Clock.systemUTC()).run();
     if (options.json()) {
@@ -237,8 +251,9 @@ final class DrillChaosCommand implements Callable<Integer> {
                 "--apart=" + work,
                 "--home=" + options.home(),
                 "--format=" + (options.json() ? "json" : "text"),
-                "--minutes=" + minutes.toMillis() + "ms",
+                "--minutes=" + length().toMillis() + "ms",
                 "--documents=" + documents,
+                "--fault-count=" + faultCount,
                 "--seed=" + seed,
                 "--faults=" + String.join(",", kinds),
                 "--lasting=" + lasting.toMillis() + "ms",
