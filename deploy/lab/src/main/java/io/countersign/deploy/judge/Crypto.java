@@ -1,5 +1,6 @@
 package io.countersign.deploy.judge;
 
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -7,6 +8,8 @@ import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
+import java.security.spec.KeySpec;
+import java.security.spec.RSAPublicKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -32,9 +35,24 @@ final class Crypto {
    * @param spki the DER SubjectPublicKeyInfo in hex
    */
   static PublicKey key(String type, String spki) {
+    return key(type, new X509EncodedKeySpec(HexFormat.of().parseHex(spki)));
+  }
+
+  /** Returns an RSA public key, whose modulus is given in hex. */
+  static PublicKey rsa(String modulus, long exponent) {
+    return key(
+        "RSA", new RSAPublicKeySpec(new BigInteger(modulus, 16), BigInteger.valueOf(exponent)));
+  }
+
+  /** Parses an RSA public key in PEM. */
+  static PublicKey pem(String text) {
+    String base64 = text.replaceAll("-----[A-Z ]*-----", "");
+    return key("RSA", new X509EncodedKeySpec(Base64.getMimeDecoder().decode(base64)));
+  }
+
+  private static PublicKey key(String type, KeySpec spec) {
     try {
-      return KeyFactory.getInstance(type)
-          .generatePublic(new X509EncodedKeySpec(HexFormat.of().parseHex(spki)));
+      return KeyFactory.getInstance(type).generatePublic(spec);
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("not a public key: " + e.getMessage(), e);
     }

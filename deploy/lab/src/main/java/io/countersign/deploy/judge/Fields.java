@@ -2,6 +2,7 @@ package io.countersign.deploy.judge;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -42,6 +43,25 @@ record Fields(Map<String, Object> all) {
 
   long number(String name) {
     return get(name, Long.class);
+  }
+
+  boolean flag(String name) {
+    return get(name, Boolean.class);
+  }
+
+  /** Returns an object of small numbers. */
+  Map<String, Integer> numbers(String name) {
+    Fields object = object(name);
+    Map<String, Integer> numbers = new LinkedHashMap<>();
+    object.all.keySet().forEach(key -> numbers.put(key, (int) object.number(key)));
+    return numbers;
+  }
+
+  /** Returns a copy that has one field from another object. */
+  Fields with(String name, Fields other) {
+    Map<String, Object> copy = new LinkedHashMap<>(all);
+    copy.put(name, other.get(name, Object.class));
+    return new Fields(copy);
   }
 
   @SuppressWarnings("unchecked") // JSON object keys are always strings.

@@ -18,9 +18,13 @@ public record Finding(Kind kind, String request, String detail) {
     DIFFERING,
     /** A signature was made without the required quorums of approvals. */
     UNQUORATE,
-    /** A signature does not verify against its document. */
+    /**
+     * A signature does not verify against its document, or a record does not continue the chain.
+     */
     UNVERIFIED,
-    /** A node's log lacks a log head that the node had signed. */
+    /**
+     * A node's log lacks a log head that the node had signed, and no approved restore explains it.
+     */
     FORGOTTEN,
     /** A log is damaged, or an action is missing from it. */
     UNRECORDED

@@ -98,6 +98,7 @@ final class History {
       case "state" -> asked.state = line.text("state");
       case "decided" -> {
         asked.decisions.put(line.text("agent"), line.text("act"));
+        asked.cards.put(line.text("agent"), line.textOr("card"));
         asked.unsure.remove(line.text("agent"));
       }
       case "undecided" -> asked.unsure.add(line.text("agent"));

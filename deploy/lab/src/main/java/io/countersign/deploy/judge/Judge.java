@@ -4,6 +4,7 @@ import io.countersign.deploy.judge.Finding.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,14 +21,17 @@ public final class Judge {
   public static final String HISTORY = "history.jsonl";
 
   private final Path folder;
+  private final String key;
+  private final RecordChain ring;
   private final Logs logs;
   private final QuorumChecker quorums;
   private final List<Finding> findings;
 
-  private Judge(Path folder, History history, RingFacts ring, List<Finding> findings)
-      throws IOException {
+  private Judge(Path folder, History history, List<Finding> findings) throws IOException {
     this.folder = folder;
     this.findings = findings;
+    this.key = history.key;
+    this.ring = RecordChain.read(folder, findings);
     this.logs = Logs.read(folder.resolve("logs"), ring, findings);
     this.quorums = new QuorumChecker(ring, history, logs);
   }
@@ -47,23 +51,21 @@ public final class Judge {
   /**
    * Judges a drill and writes {@code report.html} into its directory.
    *
-   * @throws IllegalArgumentException if the directory is not a drill's output, or its ring has
-   *     people or later configuration records, or signed under a batch or grant
+   * @throws IllegalArgumentException if the directory is not a drill's output, or a device signed
+   *     under a batch or grant
    */
   public static Verdict judge(Path folder) throws IOException, InterruptedException {
     History history = History.read(folder.resolve(HISTORY));
-    RingFacts ring = RingFacts.of(Files.readString(folder.resolve("ring.jws")), history.key);
-    Judge judge = new Judge(folder, history, ring, new ArrayList<>());
+    Judge judge = new Judge(folder, history, new ArrayList<>());
     judge.requireOwnApprovals();
+    judge.checkPublicKey();
     judge.logs.compareHeads(judge.findings);
     for (RequestHistory asked : history.requests.values()) {
       judge.check(asked);
     }
     for (String request : judge.logs.requests("signature-released")) {
       if (!history.requests.containsKey(request)) {
-        judge.findings.add(
-            new Finding(
-                Kind.UNRECORDED, request, "a signature was released that no client had requested"));
+        judge.checkChange(new RequestHistory(request, "", "", 0));
       }
     }
     Verdict verdict = Verdict.of(history, judge.quorums, judge.findings);
@@ -84,6 +86,24 @@ public final class Judge {
     }
   }
 
+  private void checkPublicKey() throws IOException {
+    PublicKey given = Crypto.pem(Files.readString(folder.resolve("public.pem")));
+    if (!ring.last().key(key).publicKeys().equals(Set.of(given))) {
+      findings.add(new Finding(Kind.UNVERIFIED, "", "public.pem is not the records' key " + key));
+    }
+  }
+
+  /** Checks a signature that no client requested, which only the admin key may make. */
+  private void checkChange(RequestHistory asked) {
+    if (logs.about(asked.id, "request-accepted").stream()
+        .noneMatch(line -> line.body().textOr("key").equals(RingFacts.ADMIN_KEY))) {
+      add(Kind.UNRECORDED, asked, "a signature was released that no client had requested");
+    } else {
+      checkReleases(asked, RingFacts.ADMIN_KEY);
+      checkVotes(asked);
+    }
+  }
+
   private void check(RequestHistory asked) throws IOException, InterruptedException {
     if (asked.accepted > 0 && logs.about(asked.id, "request-accepted").isEmpty()) {
       add(
@@ -100,7 +120,7 @@ public final class Judge {
     if (new HashSet<>(asked.answers).size() > 1) {
       add(Kind.DIFFERING, asked, "signatures " + new HashSet<>(asked.answers));
     }
-    checkReleases(asked);
+    checkReleases(asked, key);
     checkVotes(asked);
     OpenSsl openssl = new OpenSsl(folder.resolve("public.pem"));
     for (String answer : new HashSet<>(asked.answers)) {
@@ -113,11 +133,11 @@ public final class Judge {
     }
   }
 
-  private void checkReleases(RequestHistory asked) {
+  private void checkReleases(RequestHistory asked, String signer) {
     Set<String> released = new HashSet<>();
     for (LogLine release : logs.about(asked.id, "signature-released")) {
       released.add(release.body().text("signature"));
-      quorums.check(asked, release, findings);
+      quorums.check(asked, signer, release, findings);
     }
     if (released.size() > 1) {
       add(Kind.DUPLICATE, asked, "coordinators released signatures " + released);

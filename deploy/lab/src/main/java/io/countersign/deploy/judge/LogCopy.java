@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * ignored.
  */
 final class LogCopy {
+  static final String RECORD_TAKEN = "node-record-taken";
+
   private static final String NOTHING_BEFORE = "0".repeat(64);
 
   private final String node;
@@ -30,6 +32,7 @@ final class LogCopy {
   private final List<LogLine> unsealed = new ArrayList<>();
   private String before = NOTHING_BEFORE;
   private long last;
+  private long record;
 
   private LogCopy(String node, PublicKey key) {
     this.node = node;
@@ -85,7 +88,10 @@ final class LogCopy {
     Fields body = fields.object("body");
     String kind = fields.text("kind");
     if (!kind.equals("seal")) {
-      unsealed.add(new LogLine(node, n, at, kind, fields.textOr("request"), body));
+      if (kind.equals(RECORD_TAKEN)) {
+        record = Math.max(record, body.number("sequence"));
+      }
+      unsealed.add(new LogLine(node, n, at, record, kind, fields.textOr("request"), body));
       return;
     }
     byte[] seal = Base64.getUrlDecoder().decode(body.text("seal"));
@@ -140,6 +146,15 @@ final class LogCopy {
   /** Returns the sealed entries, without the seals themselves. */
   List<LogLine> lines() {
     return lines;
+  }
+
+  /** Returns the last seal that another copy has too, or 0. */
+  long lastHeadIn(LogCopy other) {
+    return heads.entrySet().stream()
+        .filter(head -> other.hasHead(head.getKey(), head.getValue()))
+        .mapToLong(Map.Entry::getKey)
+        .max()
+        .orElse(0);
   }
 
   /** Returns true if line {@code n} is a seal with this hash. */

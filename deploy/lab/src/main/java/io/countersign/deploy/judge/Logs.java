@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -14,10 +15,15 @@ import java.util.stream.Stream;
 /**
  * The audit logs of all nodes. A node may have several copies, such as {@code NODE} and {@code
  * NODE~1}: entries written while it ran from an outdated disk are missing from its final log, but
- * still count.
+ * still count. {@code NODE~lost-1} is the log of a disk that was lost. It shows what the node did,
+ * but its log heads count as kept only if a record approved the restore that dropped them.
  */
 final class Logs {
-  private final List<LogCopy> copies = new ArrayList<>();
+  private static final String LOST = "~lost";
+
+  /** The copies by the name of their directory. */
+  private final Map<String, LogCopy> copies = new LinkedHashMap<>();
+
   private final Map<String, List<LogLine>> byRequest = new HashMap<>();
   private final RingFacts ring;
 
@@ -25,7 +31,8 @@ final class Logs {
     this.ring = ring;
   }
 
-  static Logs read(Path folder, RingFacts ring, List<Finding> findings) throws IOException {
+  static Logs read(Path folder, RecordChain chain, List<Finding> findings) throws IOException {
+    RingFacts ring = chain.last();
     Logs logs = new Logs(ring);
     try (Stream<Path> entries = Files.list(folder)) {
       for (Path copy : entries.sorted().toList()) {
@@ -35,17 +42,22 @@ final class Logs {
           if (key == null) {
             throw new IllegalArgumentException("the configuration record has no such node");
           }
-          logs.copies.add(LogCopy.read(copy, node, key));
+          logs.copies.put(copy.getFileName().toString(), LogCopy.read(copy, node, key));
         } catch (IllegalArgumentException e) {
           findings.add(new Finding(Kind.UNRECORDED, "", "log of " + copy.getFileName() + ": " + e));
         }
       }
     }
-    for (LogCopy copy : logs.copies) {
+    for (LogCopy copy : logs.copies.values()) {
       for (LogLine line : copy.lines()) {
-        if (line.kind().equals("node-record-taken") && line.body().number("sequence") > 0) {
-          throw new IllegalArgumentException(
-              line.node() + " applied a later configuration record, but " + RingFacts.LIMIT);
+        if (line.kind().equals(LogCopy.RECORD_TAKEN)
+            && !chain.has(line.body().number("sequence"), line.body().text("hash"))) {
+          findings.add(
+              new Finding(
+                  Kind.UNVERIFIED,
+                  "",
+                  "%s applied a record %d that is not in the ring's chain"
+                      .formatted(line.node(), line.body().number("sequence"))));
         }
         logs.byRequest.computeIfAbsent(line.request(), id -> new ArrayList<>()).add(line);
       }
@@ -65,8 +77,32 @@ final class Logs {
         .toList();
   }
 
+  /** Returns the copies whose heads are not forgotten. */
+  private List<LogCopy> accounted() {
+    return copies.entrySet().stream()
+        .filter(copy -> !copy.getKey().contains(LOST) || isRestored(copy.getValue()))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  /** Returns true if the node's log leaves a lost one with a restore that a record lists. */
+  private boolean isRestored(LogCopy lost) {
+    LogCopy now = copies.get(lost.node());
+    if (now == null) {
+      return false;
+    }
+    long shared = now.lastHeadIn(lost);
+    return now.lines().stream()
+        .filter(line -> line.n() > shared && !line.kind().equals("memory"))
+        .findFirst()
+        .filter(line -> line.kind().equals("node-restored"))
+        .filter(line -> ring.restores().contains(line.node() + ":" + line.body().text("id")))
+        .isPresent();
+  }
+
   /** Checks that every signed log head recorded by a peer is still in its node's log. */
   void compareHeads(List<Finding> findings) {
+    List<LogCopy> accounted = accounted();
     for (LogLine line : byRequest.getOrDefault("", List.of())) {
       if (!line.kind().equals("witness")) {
         continue;
@@ -76,7 +112,7 @@ final class Logs {
       String hash = line.body().text("hash");
       PublicKey key = ring.parties().get(node);
       boolean known =
-          copies.stream().anyMatch(copy -> copy.node().equals(node) && copy.hasHead(n, hash));
+          accounted.stream().anyMatch(copy -> copy.node().equals(node) && copy.hasHead(n, hash));
       if (!known && key != null && LogCopy.isHead(key, n, hash, line.body().text("signature"))) {
         findings.add(
             new Finding(

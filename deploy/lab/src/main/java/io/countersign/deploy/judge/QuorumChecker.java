@@ -1,90 +1,152 @@
 package io.countersign.deploy.judge;
 
 import io.countersign.deploy.judge.Finding.Kind;
+import io.countersign.deploy.judge.RingFacts.Agent;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Checks a request's approvals, both as the approvers recorded them in the history and as the
- * signing devices logged them.
+ * signing devices logged them, under the records that were in force.
  */
 final class QuorumChecker {
-  private final RingFacts ring;
+  private final RecordChain chain;
   private final History history;
   private final Logs logs;
 
-  QuorumChecker(RingFacts ring, History history, Logs logs) {
-    this.ring = ring;
+  QuorumChecker(RecordChain chain, History history, Logs logs) {
+    this.chain = chain;
     this.history = history;
     this.logs = logs;
   }
 
-  /** Returns true if the quorums of t devices approved, so the request must be signed. */
+  /**
+   * Returns true if the request must be signed: the quorums of t devices approved it. A request
+   * that is still open is judged by the last record.
+   */
   boolean isApproved(RequestHistory asked) {
-    return devices(asked, false) >= ring.threshold();
+    Predicate<Agent> sure = agent -> !asked.unsure.contains(agent.name()) && agrees(asked, agent);
+    if (asked.isSigned()) {
+      return duringLife(asked, "signature-released").anyMatch(ring -> suffice(ring, sure));
+    }
+    return suffice(chain.last(), sure) && !wasRightlyRefused(asked);
   }
 
   /** Returns true if they may have approved, counting unacknowledged decisions as approvals. */
   boolean mayBeApproved(RequestHistory asked) {
-    return devices(asked, true) >= ring.threshold();
+    return duringLife(asked, "signature-released")
+        .anyMatch(
+            ring ->
+                suffice(
+                    ring, agent -> asked.unsure.contains(agent.name()) || agrees(asked, agent)));
   }
 
-  private long devices(RequestHistory asked, boolean unsureToo) {
-    return ring.quorums().keySet().stream()
-        .filter(
-            device ->
-                ring.agentsOf(device).stream().filter(a -> agrees(asked, a, unsureToo)).count()
-                    >= ring.quorum(device))
-        .count();
+  /** Returns true if the request ended while refusals left it fewer than t devices. */
+  private boolean wasRightlyRefused(RequestHistory asked) {
+    Predicate<Agent> willing =
+        agent ->
+            !asked.unsure.contains(agent.name())
+                && asked.decisions.getOrDefault(agent.name(), "approve").equals("approve");
+    return asked.state.equals("refused")
+        && duringLife(asked, "request-refused").anyMatch(ring -> !suffice(ring, willing));
   }
 
-  private boolean agrees(RequestHistory asked, String agent, boolean unsureToo) {
-    if (asked.unsure.contains(agent)) {
-      return unsureToo;
-    }
-    return history.machines.contains(agent) || "approve".equals(asked.decisions.get(agent));
+  /**
+   * Returns the configurations from a request's acceptance to its end. A coordinator logs a record
+   * shortly before it applies it, so they begin one earlier.
+   */
+  private Stream<RingFacts> duringLife(RequestHistory asked, String end) {
+    long first =
+        logs.about(asked.id, "request-accepted").stream()
+            .mapToLong(LogLine::record)
+            .min()
+            .orElse(0);
+    long last = logs.about(asked.id, end).stream().mapToLong(LogLine::record).max().orElse(first);
+    return LongStream.rangeClosed(first - 1, last).mapToObj(chain::at);
+  }
+
+  /** Returns true if these agents form the quorums of t holders of the document key. */
+  private boolean suffice(RingFacts ring, Predicate<Agent> counts) {
+    RingFacts.Key key = ring.key(history.key);
+    return key.quorums().entrySet().stream()
+            .filter(
+                quorum ->
+                    ring.agentsOf(quorum.getKey(), history.key).stream().filter(counts).count()
+                        >= quorum.getValue())
+            .count()
+        >= key.threshold();
+  }
+
+  private boolean agrees(RequestHistory asked, Agent agent) {
+    String card = asked.cards.getOrDefault(agent.name(), "");
+    return history.machines.contains(agent.name())
+        || "approve".equals(asked.decisions.get(agent.name()))
+            && (card.isEmpty() || card.equals(Crypto.serial(agent.card())));
   }
 
   /** Checks that each device behind a released signature logged valid approvals from its quorum. */
-  void check(RequestHistory asked, LogLine release, List<Finding> findings) {
+  void check(RequestHistory asked, String key, LogLine release, List<Finding> findings) {
     long attempt = release.body().number("attempt");
-    List<String> devices = release.body().texts("devices");
-    Set<String> distinct = new HashSet<>(devices);
-    if (distinct.size() < ring.threshold()) {
-      findings.add(new Finding(Kind.UNQUORATE, asked.id, "signed by " + devices + " alone"));
+    Set<String> devices = new HashSet<>(release.body().texts("devices"));
+    if (devices.isEmpty()) {
+      findings.add(new Finding(Kind.UNQUORATE, asked.id, "signed by no device"));
     }
-    for (String device : distinct) {
-      List<LogLine> votes =
-          logs.about(asked.id, "vote").stream()
-              .filter(vote -> vote.node().equals(device) && vote.isAbout(asked.id, attempt))
-              .toList();
-      if (votes.isEmpty()) {
+    for (String device : devices) {
+      Optional<LogLine> vote = first(asked.id, attempt, device, "vote");
+      if (vote.isEmpty()) {
         findings.add(
             new Finding(
                 Kind.UNRECORDED,
                 asked.id,
                 device + " signed at attempt " + attempt + " and its log has no vote"));
-      } else {
-        checkVote(asked, votes.get(0), findings);
+        continue;
       }
+      if (devices.size() < chain.at(vote.get().record()).key(key).threshold()) {
+        findings.add(
+            new Finding(
+                Kind.UNQUORATE,
+                asked.id,
+                "signed by %s alone, too few under record %d"
+                    .formatted(devices, vote.get().record())));
+      }
+      LogLine use = first(asked.id, attempt, device, "release", "hop-start").orElse(vote.get());
+      checkVote(asked, key, vote.get(), use.record(), findings);
     }
   }
 
-  private void checkVote(RequestHistory asked, LogLine vote, List<Finding> findings) {
+  private Optional<LogLine> first(String request, long attempt, String device, String... kinds) {
+    return Stream.of(kinds)
+        .flatMap(kind -> logs.about(request, kind).stream())
+        .filter(line -> line.node().equals(device) && line.isAbout(request, attempt))
+        .min(Comparator.comparingLong(LogLine::record));
+  }
+
+  /** Judges a vote by the record that its device had logged when it used its share. */
+  private void checkVote(
+      RequestHistory asked, String key, LogLine vote, long record, List<Finding> findings) {
+    RingFacts ring = chain.at(record);
+    Fields request = Fields.ofJws(vote.body().text("signed"));
+    if (key.equals(RingFacts.ADMIN_KEY)
+        && ring.coordinators().contains(request.text("requester"))) {
+      return; // An automatic record needs no approvals.
+    }
     Set<String> agreed = new HashSet<>();
-    String digest = Fields.ofJws(vote.body().text("signed")).text("digest");
     for (String jws : vote.body().texts("approvals")) {
       Fields approval = Fields.ofJws(jws);
       String name = approval.text("agent");
       boolean counts =
           approval.text("request").equals(asked.id)
               && approval.text("device").equals(vote.node())
-              && approval.text("digest").equals(digest)
-              && ring.agent(name)
-                  .filter(agent -> agent.device().equals(vote.node()))
-                  .filter(agent -> Crypto.isSigned(agent.card(), jws))
-                  .isPresent();
+              && approval.text("digest").equals(request.text("digest"))
+              && ring.agentsOf(vote.node(), key).stream()
+                  .anyMatch(
+                      agent -> agent.name().equals(name) && Crypto.isSigned(agent.card(), jws));
       if (counts) {
         agreed.add(name);
       }
@@ -98,13 +160,18 @@ final class QuorumChecker {
                     .formatted(vote.node(), name, last)));
       }
     }
-    if (agreed.size() < ring.quorum(vote.node())) {
+    Integer need = ring.key(key).quorums().get(vote.node());
+    if (need == null || agreed.size() < need) {
       findings.add(
           new Finding(
               Kind.UNQUORATE,
               asked.id,
-              "%s signed with the approvals of %s, but needs %d"
-                  .formatted(vote.node(), agreed, ring.quorum(vote.node()))));
+              "%s signed with the valid approvals of %s, but under record %d it %s"
+                  .formatted(
+                      vote.node(),
+                      agreed,
+                      record,
+                      need == null ? "has no share" : "needs " + need)));
     }
   }
 }

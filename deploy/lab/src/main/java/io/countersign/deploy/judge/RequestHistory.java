@@ -25,6 +25,9 @@ final class RequestHistory {
   /** Each agent's last decision that the ring acknowledged. */
   final Map<String, String> decisions = new HashMap<>();
 
+  /** The serial of the card behind each of these decisions; empty in an older history. */
+  final Map<String, String> cards = new HashMap<>();
+
   /** Agents whose last decision was neither acknowledged nor rejected. */
   final Set<String> unsure = new HashSet<>();
 

@@ -1,87 +1,98 @@
 package io.countersign.deploy.judge;
 
 import java.security.PublicKey;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * The parts of the configuration record that the judge needs: parties, agents and the rules of the
- * document key.
+ * The parts of the configuration after one record that the judge needs.
  *
- * @param pin the hex SHA-256 of the record's payload
+ * @param hash the hex SHA-256 of the record's payload
  * @param parties each party's identity key, by name
- * @param threshold the number of devices needed for a signature
- * @param quorums the number of approvals that each device needs
+ * @param coordinators the parties that may request automatic records
+ * @param agents the registrations that are not revoked
+ * @param restores the approved restores, each as its party, a colon and its id
  */
 record RingFacts(
-    String pin,
+    String hash,
     Map<String, PublicKey> parties,
-    Map<String, Agent> agents,
-    int threshold,
-    Map<String, Integer> quorums) {
-  /** Ends the message for a history that the judge would misjudge. */
-  static final String LIMIT =
-      "the judge knows only a ring with a single record of version 1, as 'drill chaos' creates it,"
-          + " and so no people and no resharing. Check other rings with 'audit verify' and 'verify --evidence'";
+    Set<String> coordinators,
+    List<Agent> agents,
+    Map<String, Key> keys,
+    Set<String> restores) {
+  static final String ADMIN_KEY = "swa";
 
   /** A card holder registered at one device. */
-  record Agent(String name, String device, PublicKey card) {}
+  record Agent(String name, String device, PublicKey card, List<String> keys) {}
 
   /**
-   * Parses a configuration record.
+   * The rules of one key.
    *
-   * @param record a compact JWS
-   * @param key the name of the document key
+   * @param quorums the number of approvals that each holder needs
+   * @param publicKeys the public key of each of its sharings
    */
-  static RingFacts of(String record, String key) {
-    Fields payload = Fields.ofJws(record);
-    if (payload.number("v") != 1) {
-      throw new IllegalArgumentException(
-          "the ring's record is of version " + payload.number("v") + ", but " + LIMIT);
-    }
+  record Key(int threshold, Map<String, Integer> quorums, Set<PublicKey> publicKeys) {}
+
+  /** Extracts the facts from a configuration's lists, which {@link RecordChain} names. */
+  static RingFacts of(String hash, Map<String, List<Fields>> lists) {
     Map<String, PublicKey> parties = new LinkedHashMap<>();
-    for (Fields party : payload.objects("parties")) {
-      parties.put(party.text("name"), Crypto.key("EC", party.text("identity")));
+    List<Fields> entries = lists.getOrDefault("parties", List.of());
+    entries.forEach(
+        party -> parties.put(party.text("name"), Crypto.key("EC", party.text("identity"))));
+    List<Agent> agents = new ArrayList<>();
+    for (Fields agent : lists.getOrDefault("agents", List.of())) {
+      if (!agent.flag("revoked")) {
+        PublicKey card = Crypto.key("RSA", agent.text("userKey"));
+        agents.add(new Agent(agent.text("name"), agent.text("device"), card, agent.texts("keys")));
+      }
     }
-    Map<String, Agent> agents = new LinkedHashMap<>();
-    for (Fields agent : payload.objects("agents")) {
-      String name = agent.text("name");
-      PublicKey card = Crypto.key("RSA", agent.text("userKey"));
-      agents.put(name, new Agent(name, agent.text("device"), card));
-    }
-    Fields rules =
-        payload.objects("keys").stream()
-            .map(entry -> Fields.ofJws(entry.text("record")))
-            .filter(found -> found.text("name").equals(key))
-            .findFirst()
-            .orElseThrow(
-                () -> new IllegalArgumentException("the configuration record has no key " + key));
-    Map<String, Integer> quorums = new LinkedHashMap<>();
-    Fields needed = rules.object("quorums");
-    needed.all().keySet().forEach(one -> quorums.put(one, (int) needed.number(one)));
     return new RingFacts(
-        Crypto.sha256(Fields.payload(record)),
+        hash,
         parties,
+        entries.stream()
+            .filter(party -> party.text("role").equals("coordinator"))
+            .map(party -> party.text("name"))
+            .collect(Collectors.toSet()),
         agents,
-        (int) rules.number("threshold"),
-        quorums);
+        keys(lists),
+        lists.getOrDefault("restores", List.of()).stream()
+            .map(restore -> restore.text("party") + ":" + restore.text("id"))
+            .collect(Collectors.toSet()));
   }
 
-  Optional<Agent> agent(String name) {
-    return Optional.ofNullable(agents.get(name));
+  private static Map<String, Key> keys(Map<String, List<Fields>> lists) {
+    Map<String, Key> keys = new LinkedHashMap<>();
+    for (Fields entry : lists.getOrDefault("keys", List.of())) {
+      Fields rules = Fields.ofJws(entry.text("record"));
+      Map<String, Integer> quorums = new LinkedHashMap<>(rules.numbers("quorums"));
+      lists.getOrDefault("settings", List.of()).stream()
+          .filter(settings -> settings.text("name").equals(rules.text("name")))
+          .forEach(settings -> quorums.putAll(settings.numbers("quorums")));
+      Set<PublicKey> publicKeys =
+          entry.objects("families").stream()
+              .map(family -> Crypto.rsa(family.text("modulus"), family.number("publicExponent")))
+              .collect(Collectors.toSet());
+      keys.put(rules.text("name"), new Key((int) rules.number("threshold"), quorums, publicKeys));
+    }
+    return keys;
   }
 
-  int quorum(String device) {
-    return quorums.getOrDefault(device, Integer.MAX_VALUE);
+  Key key(String name) {
+    Key key = keys.get(name);
+    if (key == null) {
+      throw new IllegalArgumentException("the configuration record has no key " + name);
+    }
+    return key;
   }
 
-  /** Returns the names of a device's agents. */
-  List<String> agentsOf(String device) {
-    return agents.values().stream()
-        .filter(one -> one.device().equals(device))
-        .map(Agent::name)
+  /** Returns the agents who may approve for a key at a device. */
+  List<Agent> agentsOf(String device, String key) {
+    return agents.stream()
+        .filter(agent -> agent.device().equals(device) && agent.keys().contains(key))
         .toList();
   }
 }

@@ -50,19 +50,12 @@ class JudgeTest {
   }
 
   @Test
-  void refusesARingOfPeople() throws Exception {
+  void refusesARingThatNoDrillMade() throws Exception {
     byte[] payload = "{\"v\":3}".getBytes(StandardCharsets.UTF_8);
     String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(payload);
     Files.writeString(folder.resolve("ring.jws"), "e30." + encoded + ".AA");
 
-    assertThatThrownBy(drill::judge).hasMessageContaining("record is of version 3");
-  }
-
-  @Test
-  void refusesARingWhoseConfigurationChanged() {
-    drill.log("amber", "node-record-taken", Map.of("sequence", 1, "hash", "00"));
-
-    assertThatThrownBy(drill::judge).hasMessageContaining("amber applied a later");
+    assertThatThrownBy(drill::judge).hasMessageContaining("record of version 3");
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.countersign.deploy.judge;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
-import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.log.LogEntry;
@@ -20,14 +19,17 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
+import java.security.interfaces.RSAPublicKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The output of a one-request drill, written with the product's own log and evidence classes: a
@@ -39,11 +41,17 @@ final class SmallDrill {
   static final String DIGEST = "ab".repeat(32);
   static final List<String> DEVICES = List.of("amber", "basalt", "cobalt");
 
-  private static final KeyPair DOCUMENTS = pair("RSA");
-  private static final KeyPair CARD = pair("RSA");
+  static final KeyPair DOCUMENTS = pair("RSA");
+  static final KeyPair CARD = pair("RSA");
+
+  /** The admin key. It is the document key too, which saves generating one. */
+  static final KeyPair ADMIN = DOCUMENTS;
+
   private static final Map<String, KeyPair> NODES = nodes();
 
   private final Path folder;
+  private String previous;
+  private int sequence;
   final List<Map<String, Object>> history = new ArrayList<>();
   final Map<String, List<LogEntry>> logs = new LinkedHashMap<>();
 
@@ -59,7 +67,8 @@ final class SmallDrill {
     Files.writeString(
         folder.resolve("public.pem"),
         "-----BEGIN PUBLIC KEY-----\n" + pem + "\n-----END PUBLIC KEY-----\n");
-    Files.writeString(folder.resolve("ring.jws"), record());
+    previous = record();
+    Files.writeString(folder.resolve("ring.jws"), previous);
     String signature = answer(sign("SHA256withRSA", DOCUMENTS, document));
 
     event(0, "begin", Map.of("title", "a test", "key", "main", "machines", List.of()));
@@ -118,7 +127,7 @@ final class SmallDrill {
               .jws()
               .text());
     }
-    String asked = jws(Json.write(Map.of("digest", DIGEST)));
+    String asked = jws(Json.write(Map.of("digest", DIGEST, "requester", "operator")));
     return Map.of("attempt", 1, "header", "h1", "signed", asked, "approvals", approvals);
   }
 
@@ -137,7 +146,74 @@ final class SmallDrill {
         said.signature().hex());
   }
 
-  /** Writes a node's log, replacing any existing one. */
+  /**
+   * Writes the next record, which sets one entry of a list.
+   *
+   * @param list {@code agents}, {@code keys}, {@code settings} or {@code restores}
+   * @return the entry with which a node logs it
+   */
+  LogEntry change(String list, int size, int at, Object entry, KeyPair signer) throws IOException {
+    Map<String, Object> edits = new HashMap<>();
+    Map.of("parties", NODES.size(), "agents", 6, "keys", 2, "settings", 0, "restores", 0)
+        .forEach((name, count) -> edits.put(name, Map.of("size", count, "set", List.of())));
+    edits.put(list, Map.of("size", size, "set", List.of(Map.of("at", at, "entry", entry))));
+    Map<String, Object> policy =
+        Map.of("keys", Objects.requireNonNull(edits.get("settings")), "custody", edits);
+    String changes =
+        new String(Json.write(Map.of("record", edits, "policy", policy)), StandardCharsets.UTF_8);
+    Map<String, Object> record =
+        Map.of(
+            "v",
+            3,
+            "sequence",
+            ++sequence,
+            "previous",
+            hash(),
+            "length",
+            changes.length(),
+            "changes",
+            changes);
+    previous =
+        Jws.sign(
+                "RS256",
+                "any",
+                "any",
+                Json.write(record),
+                bytes -> sign("SHA256withRSA", signer, bytes))
+            .text();
+    Path records = Files.createDirectories(folder.resolve("records"));
+    Files.writeString(records.resolve("%06d.jws".formatted(sequence)), previous);
+    return LogEntry.of("node-record-taken", Map.of("sequence", sequence, "hash", hash()));
+  }
+
+  private String hash() {
+    return Crypto.sha256(Fields.payload(previous));
+  }
+
+  static RingRecord.AgentEntry agent(String name, KeyPair card, String... keys) {
+    return new RingRecord.AgentEntry(
+        name, name.replaceAll("-.*", ""), "agents", hex(card), 1, false, List.of(keys));
+  }
+
+  /** Returns the entry of a key whose devices each need two approvals. */
+  static Map<String, Object> keyEntry(
+      String name, KeyPair pair, int threshold, List<String> devices) {
+    Map<String, Integer> quorums = new HashMap<>();
+    devices.forEach(device -> quorums.put(device, 2));
+    RSAPublicKey key = (RSAPublicKey) pair.getPublic();
+    return Map.of(
+        "record",
+        jws(Json.write(Map.of("name", name, "threshold", threshold, "quorums", quorums))),
+        "families",
+        List.of(
+            Map.of(
+                "modulus",
+                key.getModulus().toString(16),
+                "publicExponent",
+                key.getPublicExponent().intValue())));
+  }
+
+  /** Writes a node's entries, after those of its existing log. */
   LogHead write(String node) throws IOException {
     Path log = Files.createDirectories(folder.resolve("logs")).resolve(node);
     LogOwner owner =
@@ -145,7 +221,10 @@ final class SmallDrill {
             new NodeIdentity(node, Crypto.serial(key(node).getPublic())),
             bytes -> identity(node, bytes),
             (message, signature) -> Crypto.isSigned(key(node).getPublic(), message, signature));
-    try (NodeLog open = NodeLog.create(log, owner, Clock.systemUTC())) {
+    try (NodeLog open =
+        Files.exists(log)
+            ? NodeLog.open(log, owner, Clock.systemUTC(), entry -> {})
+            : NodeLog.create(log, owner, Clock.systemUTC())) {
       for (LogEntry entry : logs.getOrDefault(node, List.of())) {
         open.commit(List.of(entry));
       }
@@ -169,47 +248,19 @@ final class SmallDrill {
   private static String record() {
     List<RingRecord.PartyEntry> parties = new ArrayList<>();
     List<RingRecord.AgentEntry> agents = new ArrayList<>();
-    List<KeyRecord.Device> devices = new ArrayList<>();
     NODES.forEach(
         (name, key) ->
-            parties.add(new RingRecord.PartyEntry(name, "any", "", hex(key), "", "", "", false)));
+            parties.add(new RingRecord.PartyEntry(name, name, "", hex(key), "", "", "", false)));
     for (String device : DEVICES) {
-      String serial = Crypto.serial(key(device).getPublic());
-      devices.add(new KeyRecord.Device(devices.size() + 1, device, serial, hex(key(device))));
-      for (String agent : List.of(device + "-1", device + "-2")) {
-        agents.add(
-            new RingRecord.AgentEntry(agent, device, "agents", hex(CARD), 1, false, List.of()));
-      }
+      agents.add(agent(device + "-1", CARD, "swa", "main"));
+      agents.add(agent(device + "-2", CARD, "swa", "main"));
     }
-    KeyRecord rules =
-        new KeyRecord(
-            1,
-            "main",
-            1,
-            "document",
-            2,
-            Map.of("add", "00"),
-            Map.of(),
-            devices,
-            Map.of("amber", 2, "basalt", 2, "cobalt", 2),
-            false,
-            false);
-    RingRecord.KeyEntry entry = new RingRecord.KeyEntry(jws(Json.write(rules)), List.of());
-    return jws(
-        Json.write(
-            new RingRecord(
-                1,
-                "small",
-                0,
-                RingRecord.NO_PREVIOUS,
-                1,
-                parties,
-                agents,
-                List.of(entry),
-                List.of())));
+    List<Object> keys =
+        List.of(keyEntry("swa", ADMIN, 2, DEVICES), keyEntry("main", DOCUMENTS, 2, DEVICES));
+    return jws(Json.write(Map.of("v", 1, "parties", parties, "agents", agents, "keys", keys)));
   }
 
-  private static String jws(byte[] payload) {
+  static String jws(byte[] payload) {
     return Jws.sign("RS256", "any", "any", payload, bytes -> new byte[1]).text();
   }
 
