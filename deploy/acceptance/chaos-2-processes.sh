@@ -2,6 +2,7 @@
 # Issue 7, item 2: faults of a ring of real processes while documents are signed, and an independent judge. Short: one drill of MINUTES=1.
 # All nodes are on loopback; APART=1 gives each a network and a disk of its own, with the faults that need them: as root, and on a machine
 # that may fail, for one was restarted while this ran, of which the cause is not known.
+# FULL=1: one drill of a 2-of-4 ring, until DOCUMENTS=3000 were signed under FAULTS=300, among them every kind of change and restore.
 # FULL=1, with APART=1: drills of MINUTES=4 until 1,000 documents were signed under 100 faults of ten kinds, then 30 power cuts.
 . "$(dirname "$0")/lib.sh"
 
@@ -10,7 +11,6 @@ full=${FULL:-}
 minutes=${MINUTES:-$([ "$full" = 1 ] && echo 4 || echo 1)}
 where=--loopback
 [ "${APART:-}" = 1 ] && where=
-[ "$full" != 1 ] || [ -z "$where" ] || fail "FULL=1 needs APART=1: ten kinds of faults are not to be had on loopback"
 
 # Faults of the network do what they say: asked with ping, in a network namespace of this script's own.
 if [ -z "$where" ]; then
@@ -47,8 +47,16 @@ drill() {
   grep -o '"event":"fault","kind":"[a-z-]*"' "$history" | sort -u >>"$kinds"
 }
 
-drill first
-if [ "$full" = 1 ]; then
+if [ "$full" = 1 ] && [ -n "$where" ]; then
+  minutes=${MINUTES:-120}
+  drill first --documents "${DOCUMENTS:-3000}" --fault-count "${FAULTS:-300}" --devices 4 --at-once 3 --pause 1s
+  if [ "$documents" -lt "${DOCUMENTS:-3000}" ] || [ "$faults" -lt "${FAULTS:-300}" ]; then
+    fail "after $minutes minutes only $documents documents and $faults faults"
+  fi
+else
+  drill first
+fi
+if [ "$full" = 1 ] && [ -z "$where" ]; then
   while [ "$documents" -lt 1000 ] || [ "$faults" -lt 100 ]; do
     [ "$drills" -lt 20 ] || fail "after 20 drills only $documents documents and $faults faults"
     drill "next-$drills"
@@ -77,5 +85,7 @@ cut_log() {
   local log="$1/logs/coordinator/log-000001.jsonl"
   head -4 "$log" >"$log.new" && mv "$log.new" "$log"
 }
+no_record() { rm "$1/records/000001.jws"; }
+altered no_record UNVERIFIED
 altered other_signature UNVERIFIED
 altered cut_log UNRECORDED
