@@ -5,15 +5,19 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,17 +33,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record is given up if its request fails and a device has refused it for good. Nothing is
  * then requested until its votes have lapsed, nor while another request for a record is open.
+ *
+ * <p>Devices refuse a record or request that was dated while this coordinator's clock was wrong.
+ * Once the clock is set, it is replaced, so that the order does not wait for that date.
  */
 final class RecordSigning {
   /** Validity of one request, and so the longest that a vote for it blocks other records. */
   static final Duration VALIDITY = Duration.ofMinutes(10);
 
+  private static final String ABANDONED = "automatic-record-abandoned";
   private static final Duration REPEAT = Duration.ofSeconds(2);
 
   /** An automatic record on its way, with the state of its requests. */
   private static final class Draft {
     private final long sequence;
     private final Octets document;
+    private final long issued;
     private final Map<String, RequestView> open = new TreeMap<>();
     private @Nullable SignedRequest unconfirmed;
     private @Nullable String signed;
@@ -50,8 +59,19 @@ final class RecordSigning {
     Draft(long sequence, Octets document) {
       this.sequence = sequence;
       this.document = document;
+      String input = new String(document.toByteArray(), StandardCharsets.US_ASCII);
+      byte[] payload = Base64.getUrlDecoder().decode(input.substring(input.indexOf('.') + 1));
+      this.issued = Json.readIgnoringUnknown("ring-record", payload, Dated.class).issued();
+    }
+
+    /** Returns true if a device with this coordinator's time would refuse the record's date. */
+    boolean isPostdated(Turn turn) {
+      long latest = turn.wallClock().getEpochSecond() + SignedRequest.CLOCK_SKEW_SECONDS;
+      return issued > Math.max(latest, turn.ring().record().issued());
     }
   }
+
+  private record Dated(long issued) {}
 
   private final String coordinator;
   private final Jws.Signer identity;
@@ -111,6 +131,9 @@ final class RecordSigning {
     }
     Draft known =
         draft != null && draft.document.equals(document) ? draft : new Draft(sequence, document);
+    if (signed.isEmpty() && known.isPostdated(turn)) {
+      return List.of();
+    }
     draft = known;
     if (known.unconfirmed != null && known.unconfirmed.id().equals(state.resolved().id())) {
       known.unconfirmed = null;
@@ -153,7 +176,7 @@ final class RecordSigning {
     yielding = !checks.isEmpty();
     draft = null;
     String reason = yielding ? String.join(", ", checks) : "record:other";
-    turn.log("automatic-record-abandoned", Map.of("sequence", known.sequence, "reason", reason));
+    turn.log(ABANDONED, Map.of("sequence", known.sequence, "reason", reason));
     return checks;
   }
 
@@ -179,8 +202,17 @@ final class RecordSigning {
     if (draft != null && draft.sequence <= turn.ring().sequence()) {
       draft = null;
     }
+    if (draft != null && draft.signed == null && draft.isPostdated(turn)) {
+      turn.log(ABANDONED, Map.of("sequence", draft.sequence, "reason", ProposedRecord.DATE));
+      draft = null;
+    }
     if (draft == null && !isHeld(turn)) {
-      draft = promises.next().map(one -> new Draft(turn.ring().sequence() + 1, one)).orElse(null);
+      draft =
+          promises
+              .next()
+              .map(one -> new Draft(turn.ring().sequence() + 1, one))
+              .filter(one -> !one.isPostdated(turn))
+              .orElse(null);
     }
     Draft current = draft;
     if (current == null || turn.now().isBefore(current.next)) {
@@ -188,9 +220,9 @@ final class RecordSigning {
     }
     if (current.signed != null) {
       turn.effect(new CustodyEffect.Apply(current.signed));
-    } else if (current.open.isEmpty()) {
+    } else if (current.open.values().stream().noneMatch(v -> isValid(turn, v.notAfter()))) {
       SignedRequest request = current.unconfirmed;
-      if (request == null || request.request().notAfter() < turn.wallClock().getEpochSecond()) {
+      if (request == null || !isValid(turn, request.request().notAfter())) {
         byte[] document = current.document.toByteArray();
         request =
             AutomaticRecord.request(
@@ -200,6 +232,12 @@ final class RecordSigning {
       turn.effect(new CustodyEffect.Submit(request, current.document));
     }
     current.next = turn.now().plus(REPEAT);
+  }
+
+  /** Returns true if an automatic record's request with this end is valid by the wall clock. */
+  private static boolean isValid(Turn turn, long notAfter) {
+    long left = notAfter - turn.wallClock().getEpochSecond();
+    return left >= 0 && left <= VALIDITY.toSeconds() + SignedRequest.CLOCK_SKEW_SECONDS;
   }
 
   /** Starts to draft the next record, unless one is on its way. */

@@ -53,6 +53,9 @@ final class CustodyBench {
   /** Selects the messages to devices that are lost. */
   BiPredicate<String, ReshareMessage> lost = (device, message) -> false;
 
+  /** How far the coordinator's wall clock is ahead. */
+  Duration skew = Duration.ZERO;
+
   private final Instant start = Instant.now();
   private Instant now = start;
   private CustodyDriver driver;
@@ -174,7 +177,7 @@ final class CustodyBench {
       devices.put(name, new Health.Device(up, false, now, start, state(name)));
     }
     return new CustodyDriver.Context(
-        ring.snapshot(), new Health(devices, Map.of(), Map.of(), Map.of()), now, now);
+        ring.snapshot(), new Health(devices, Map.of(), Map.of(), Map.of()), now.plus(skew), now);
   }
 
   private DeviceProtocol.DeviceState state(String device) {

@@ -9,6 +9,7 @@ import io.countersign.coordinator.FakeHolder.Fault;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.node.Handlers;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
@@ -22,6 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the driver on a 2-of-4 ring, whose commits need three acknowledgements. */
 class CustodyDriverTest {
@@ -232,6 +234,25 @@ class CustodyDriverTest {
     bench.expire(open);
     bench.sign();
     assertThat(bench.main().epoch()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-50, 50})
+  void aCommitRequestedUnderAWrongClockIsRequestedAgainOnceTheClockIsSet(long minutes) {
+    bench.skew = Duration.ofMinutes(minutes);
+    refresh();
+    RequestState misdated = bench.accept();
+    bench.skew = Duration.ZERO;
+    bench.tick(Duration.ofSeconds(2));
+    bench.restart(misdated);
+    bench.tick(Duration.ofSeconds(2));
+
+    CustodyEffect.Submit again = bench.lastSubmitted();
+    Instant now = Instant.now().plusSeconds(4);
+    again.request().requireValidAt(now);
+    ProposedRecord.check(again.request().request(), again.content(), bench.ring, now, false);
+    bench.sign();
+    assertThat(bench.view().orders()).isEmpty();
   }
 
   @Test
