@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -23,10 +24,26 @@ import java.util.stream.Stream;
 final class LogCopy {
   static final String RECORD_TAKEN = "node-record-taken";
 
+  /**
+   * The kinds that the judge reads. Keeping all others would take too much memory in a long drill.
+   */
+  private static final Set<String> KEPT =
+      Set.of(
+          RECORD_TAKEN,
+          "node-restored",
+          "witness",
+          "vote",
+          "release",
+          "hop-start",
+          "request-accepted",
+          "request-refused",
+          "signature-released");
+
   private static final String NOTHING_BEFORE = "0".repeat(64);
 
   private final String node;
   private final PublicKey key;
+  private final Set<String> verified;
   private final List<LogLine> lines = new ArrayList<>();
   private final Map<Long, String> heads = new HashMap<>();
   private final List<LogLine> unsealed = new ArrayList<>();
@@ -34,7 +51,8 @@ final class LogCopy {
   private long last;
   private long record;
 
-  private LogCopy(String node, PublicKey key) {
+  private LogCopy(String node, PublicKey key, Set<String> verified) {
+    this.verified = verified;
     this.node = node;
     this.key = key;
   }
@@ -43,10 +61,13 @@ final class LogCopy {
    * Reads and verifies a log.
    *
    * @param folder the directory of the log's segments
+   * @param verified the hashes of the seals in this node's other copies, whose entries are left
+   *     out; it receives those of this one
    * @throws IllegalArgumentException if the log is damaged or was altered
    */
-  static LogCopy read(Path folder, String node, PublicKey key) throws IOException {
-    LogCopy copy = new LogCopy(node, key);
+  static LogCopy read(Path folder, String node, PublicKey key, Set<String> verified)
+      throws IOException {
+    LogCopy copy = new LogCopy(node, key, verified);
     try (Stream<Path> entries = Files.list(folder)) {
       for (Path file :
           entries.filter(f -> f.getFileName().toString().endsWith(".jsonl")).sorted().toList()) {
@@ -91,15 +112,20 @@ final class LogCopy {
       if (kind.equals(RECORD_TAKEN)) {
         record = Math.max(record, body.number("sequence"));
       }
-      unsealed.add(new LogLine(node, n, at, record, kind, fields.textOr("request"), body));
+      if (KEPT.contains(kind)) {
+        unsealed.add(new LogLine(node, n, at, record, kind, fields.textOr("request"), body));
+      }
       return;
     }
-    byte[] seal = Base64.getUrlDecoder().decode(body.text("seal"));
-    if (!Crypto.isSigned(key, message("countersign/log", key, n, previous, at), seal)) {
-      throw new IllegalArgumentException("the seal in line " + n + " was not signed by the node");
+    if (!verified.contains(before)) {
+      byte[] seal = Base64.getUrlDecoder().decode(body.text("seal"));
+      if (!Crypto.isSigned(key, message("countersign/log", key, n, previous, at), seal)) {
+        throw new IllegalArgumentException("the seal in line " + n + " was not signed by the node");
+      }
+      verified.add(before);
+      lines.addAll(unsealed);
     }
     heads.put(n, before);
-    lines.addAll(unsealed);
     unsealed.clear();
   }
 
@@ -143,7 +169,7 @@ final class LogCopy {
     return node;
   }
 
-  /** Returns the sealed entries, without the seals themselves. */
+  /** Returns the sealed entries that the judge reads, unless a copy read earlier has them. */
   List<LogLine> lines() {
     return lines;
   }

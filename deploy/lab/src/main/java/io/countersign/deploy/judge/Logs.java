@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +36,9 @@ final class Logs {
   static Logs read(Path folder, RecordChain chain, List<Finding> findings) throws IOException {
     RingFacts ring = chain.last();
     Logs logs = new Logs(ring);
+    Map<String, Set<String>> verified = new HashMap<>();
     try (Stream<Path> entries = Files.list(folder)) {
+      // A node's present log sorts before its other copies, and so keeps all its entries.
       for (Path copy : entries.sorted().toList()) {
         String node = copy.getFileName().toString().replaceAll("~.*", "");
         PublicKey key = ring.parties().get(node);
@@ -42,7 +46,8 @@ final class Logs {
           if (key == null) {
             throw new IllegalArgumentException("the configuration record has no such node");
           }
-          logs.copies.put(copy.getFileName().toString(), LogCopy.read(copy, node, key));
+          Set<String> seals = verified.computeIfAbsent(node, name -> new HashSet<>());
+          logs.copies.put(copy.getFileName().toString(), LogCopy.read(copy, node, key, seals));
         } catch (IllegalArgumentException e) {
           findings.add(new Finding(Kind.UNRECORDED, "", "log of " + copy.getFileName() + ": " + e));
         }
@@ -93,7 +98,7 @@ final class Logs {
     }
     long shared = now.lastHeadIn(lost);
     return now.lines().stream()
-        .filter(line -> line.n() > shared && !line.kind().equals("memory"))
+        .filter(line -> line.n() > shared)
         .findFirst()
         .filter(line -> line.kind().equals("node-restored"))
         .filter(line -> ring.restores().contains(line.node() + ":" + line.body().text("id")))
