@@ -61,7 +61,7 @@ final class Custodies {
     return parts;
   }
 
-  private static Map<String, Entry> unlocking() {
+  static Map<String, Entry> unlocking() {
     Ring ring = People.RING;
     // Any additive 2-of-3 sharing will do for the cards' group, and a new one is slow to deal.
     PublicRecordEntry sharing =
@@ -204,7 +204,7 @@ final class Custodies {
                           ReshareMessage.of(
                               new DeviceProtocol.Reshare(
                                   Part.selected(types, input), Octets.of(Part.rest(input))));
-                      Part.same(read, ReshareMessage.of(read.wire()));
+                      Part.same(read.wire(), ReshareMessage.of(read.wire()).wire());
                       check(ring, run, read);
                     },
                     Part.numbered(messages, message -> message.wire().payload().toByteArray()))

@@ -1,6 +1,7 @@
 package io.countersign.deploy.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.client.FormatException;
@@ -13,7 +14,10 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.util.HexFormat;
@@ -22,7 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Inputs that fuzzing found to end in an undocumented error. Each must be refused. */
+/** Inputs that fuzzing found to end in an undocumented error. */
 class FindingsTest {
   /** Sequences of indefinite length, each inside the one before. */
   private static final byte[] NESTED = HexFormat.of().parseHex("3080".repeat(30_000));
@@ -79,5 +83,29 @@ class FindingsTest {
     byte[] zip = Scene.zip(Map.of("a", Scene.DOCUMENT));
     zip[30] = (byte) 0x80; // The first name follows a header of 30 bytes.
     assertThat(BackupParts.parts().get("backup-content").take(zip)).isFalse();
+  }
+
+  @Test
+  void aBackupWithAFieldOutOfRange() throws IOException {
+    Entry header = Objects.requireNonNull(BackupParts.parts().get("backup-header"));
+    assertThat(header.take(edited(header, "\"need\":1", "\"need\":0"))).isFalse();
+    assertThat(header.take(edited(header, "\"copy\":\"", "\"copy\":\"é"))).isFalse();
+  }
+
+  @Test
+  void anUnlockAnswerFromANameThatIsNotAscii() throws IOException {
+    Entry answer = Objects.requireNonNull(Custodies.unlocking().get("unlock-answer"));
+    assertThatNoException().isThrownBy(() -> answer.take(edited(answer, "\"ada\"", "\"adé\"")));
+  }
+
+  @Test
+  void aMessageWithALoneSurrogateCanBePassedOn() {
+    byte[] passed = Wire.encode(new DeviceProtocol.NextRecord("a" + Character.MIN_LOW_SURROGATE));
+    assertThat(new String(passed, StandardCharsets.UTF_8)).contains("a\uFFFD");
+  }
+
+  private static byte[] edited(Entry entry, String before, String after) throws IOException {
+    return Scene.utf8(
+        new String(entry.samples().get(0), StandardCharsets.UTF_8).replace(before, after));
   }
 }

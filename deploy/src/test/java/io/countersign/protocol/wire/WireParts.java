@@ -2,6 +2,7 @@ package io.countersign.protocol.wire;
 
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -15,8 +16,8 @@ public final class WireParts {
             Form.MESSAGE,
             input -> {
               String type = Wire.typeOf(Part.selected(all, input));
-              WireMessage read = Wire.decode(type, Part.rest(input));
-              Part.same(read, Wire.decode(type, Wire.encode(read)));
+              byte[] written = Wire.encode(Wire.decode(type, Part.rest(input)));
+              Part.same(Octets.of(written), Octets.of(Wire.encode(Wire.decode(type, written))));
             },
             Part.numbered(all, Wire::encode))
         .refusing(WireException.class);

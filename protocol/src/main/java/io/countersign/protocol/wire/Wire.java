@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
@@ -34,6 +35,8 @@ public final class Wire {
       CBORMapper.builder(
               CBORFactory.builder()
                   .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                  // Text that was read may have a lone surrogate, and must be fit to pass on.
+                  .enable(CBORGenerator.Feature.LENIENT_UTF_ENCODING)
                   .streamReadConstraints(
                       StreamReadConstraints.builder()
                           .maxNestingDepth(16)

@@ -181,8 +181,8 @@ public final class UnlockOffer {
    *     offer; {@code partial:*} or {@code proof:*} if the card computed wrongly
    */
   public void verify(Octets request, UnlockAnswer answer, AgreementKey recipient) {
-    Octets context = Octets.of(context(request, answer.agent()));
     List<CapsuleOpening.Part> rows = parts(request, answer, recipient);
+    Octets context = Octets.of(context(request, answer.agent()));
     for (int row = 0; row < rows.size(); row++) {
       opening.verify(keepers().index(answer.agent()), row, context, rows.get(row));
     }

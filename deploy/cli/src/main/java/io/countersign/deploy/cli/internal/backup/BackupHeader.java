@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.backup;
 
 import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
@@ -37,6 +38,9 @@ record BackupHeader(
     Name.require("ring", ring);
     Name.require("party", party);
     pieces = List.copyOf(pieces);
+    if (need < 1 || !(fingerprint + copy).chars().allMatch(c -> c < 0x80)) {
+      throw new EvidenceException("backup", "a field of its header is out of range");
+    }
   }
 
   /**
