@@ -242,6 +242,8 @@
                       </filterchain>
                     </copy>
                     <gzip src="src/dist/doc/changelog" destfile="${project.build.directory}/dist/changelog.gz"/>
+                    <!-- An offline build writes no bill of materials, and must not ship that of an earlier build. -->
+                    <delete file="${project.build.directory}/dist/countersign.cdx.json"/>
                     <!-- The command writes its own manual pages and shell completion. -->
                     <delete dir="${project.build.directory}/dist/man1"/>
                     <java classname="io.countersign.deploy.Main" classpathref="maven.runtime.classpath" fork="true" failonerror="true">
@@ -257,6 +259,29 @@
                       <arg line="completion bash"/>
                     </java>
                   </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <id>bill-of-materials</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <includeSystemScope>false</includeSystemScope>
+                  <outputDirectory>${project.build.directory}/dist</outputDirectory>
+                  <outputName>countersign.cdx</outputName>
+                  <outputFormat>json</outputFormat>
+                  <skipAttach>true</skipAttach>
                 </configuration>
               </execution>
             </executions>

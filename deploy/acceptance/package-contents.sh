@@ -10,6 +10,15 @@ for jar in "$unpacked"/lib/*.jar; do
   grep -qxF "$(basename "${jar/%-native.jar/.jar}")" "$unpacked/THIRD-PARTY.txt" || fail "no licence notice for $(basename "$jar")"
 done
 
+# The bill of materials has the SHA-256 of every jar but the one that it describes, and of nothing else.
+for copy in "$unpacked" "$work/deb/usr/lib/countersign"; do
+  bom=$copy/countersign.cdx.json
+  main=$(jq -er '.metadata.component | "\(.name)-\(.version).jar"' "$bom") || fail "$copy has no bill of materials"
+  jq -r '.components[] | ((.purl | capture("classifier=(?<name>[^&]+)") | "-" + .name) // "") as $classifier
+    | "\(.hashes[] | select(.alg == "SHA-256") | .content)  \(.name)-\(.version)\($classifier).jar"' "$bom" | sort >"$work/listed"
+  (cd "$copy/lib" && sha256sum -- *.jar) | grep -vF "  $main" | sort | diff "$work/listed" - || fail "$bom differs from lib"
+done
+
 for jar in "$unpacked/jca/countersign-jca.jar" "$work/deb/usr/lib/countersign/jca/countersign-jca.jar"; do
   cmp -s "$jar" "$root/deploy/client/target/countersign-jca.jar" || fail "$jar is not the JCA provider"
 done
@@ -34,7 +43,7 @@ sed -e "s#/run/systemd/system#$work/systemd#" -e "s#/usr/lib/#$work/deb/usr/lib/
   -e "s#deb-systemd-invoke \(.*\) >/dev/null#echo \1#" "$work/control/prerm" >"$work/prerm"
 [ "$(sh "$work/prerm" remove)" = 'stop countersign@*.service' ] || fail "removal leaves the units running"
 [ -z "$(sh "$work/prerm" upgrade)" ] || fail "an upgrade stops the units"
-say "every library has its notice, all links lead somewhere, removal stops the units"
+say "every library has its notice and its hash, all links lead somewhere, removal stops the units"
 
 CS=$installed bash "$root/deploy/acceptance/tutorial.sh" || fail "the tutorial, with the tarball's launcher"
 

@@ -32,6 +32,13 @@
         <include>*.jar</include>
       </includes>
     </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/dist</directory>
+      <outputDirectory/>
+      <includes>
+        <include>countersign.cdx.json</include>
+      </includes>
+    </fileSet>
   </fileSets>
   <files>
     <file>
