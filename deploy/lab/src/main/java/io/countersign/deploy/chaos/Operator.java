@@ -1,7 +1,6 @@
 package io.countersign.deploy.chaos;
 
 import io.countersign.coordinator.RequestView;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.protocol.evidence.RingRecord;
@@ -26,6 +25,13 @@ final class Operator {
   /** Longer than the ten minutes for which a vote can hold up another record. */
   static final Duration PATIENCE = Duration.ofMinutes(12);
 
+  // Exit codes, as docs/reference/codes.md lists them.
+  static final int PENDING = 4;
+  private static final int DONE = 0;
+  private static final int REMOTE = 2;
+  private static final int REFUSED = 3;
+  private static final int CANNOT_SUCCEED = 5;
+
   private static final int HEAP = 256;
   private static final long POLL_MILLIS = 500;
   private static final long RETRY_MILLIS = 3000;
@@ -46,7 +52,7 @@ final class Operator {
 
   /** Repeats a command until it succeeds. */
   void run(String... command) throws IOException, InterruptedException {
-    run(ExitCode.DONE, List.of(command));
+    run(DONE, List.of(command));
   }
 
   /**
@@ -55,10 +61,10 @@ final class Operator {
    *
    * @throws IOException for an exit code that no fault explains, or after {@link #PATIENCE}
    */
-  void run(ExitCode wanted, List<String> command) throws IOException, InterruptedException {
+  void run(int wanted, List<String> command) throws IOException, InterruptedException {
     long end = System.nanoTime() + PATIENCE.toNanos();
-    for (int exit = once(command, end); exit != wanted.code(); exit = once(command, end)) {
-      boolean passing = exit >= ExitCode.REMOTE.code() && exit <= ExitCode.CANNOT_SUCCEED.code();
+    for (int exit = once(command, end); exit != wanted; exit = once(command, end)) {
+      boolean passing = exit >= REMOTE && exit <= CANNOT_SUCCEED;
       if (!passing || System.nanoTime() > end) {
         throw unexpected(command, exit, wanted);
       }
@@ -70,15 +76,15 @@ final class Operator {
   /** Runs a command that must be refused whatever faults there are. */
   void requireRefusal(List<String> command) throws IOException, InterruptedException {
     int exit = once(command, System.nanoTime() + PATIENCE.toNanos());
-    if (exit != ExitCode.REFUSED.code()) {
-      throw unexpected(command, exit, ExitCode.REFUSED);
+    if (exit != REFUSED) {
+      throw unexpected(command, exit, REFUSED);
     }
   }
 
-  private IOException unexpected(List<String> command, int exit, ExitCode wanted) {
+  private IOException unexpected(List<String> command, int exit, int wanted) {
     return new IOException(
         "'countersign %s' exited with %d instead of %d: see %s"
-            .formatted(String.join(" ", command), exit, wanted.code(), log));
+            .formatted(String.join(" ", command), exit, wanted, log));
   }
 
   private int once(List<String> command, long end) throws IOException, InterruptedException {

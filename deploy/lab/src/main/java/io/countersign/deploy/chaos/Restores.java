@@ -1,7 +1,6 @@
 package io.countersign.deploy.chaos;
 
 import io.countersign.deploy.chaos.FaultInjector.ActiveFault;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.PrivateFiles;
@@ -123,7 +122,7 @@ final class Restores {
   private void restore(String device, List<String> command)
       throws IOException, InterruptedException {
     // The command does not see the drill's supervisor, so it leaves the record to the next one.
-    operator.run(ExitCode.PENDING, command);
+    operator.run(Operator.PENDING, command);
     operator.run("restore", "confirm");
     long end = System.nanoTime() + Operator.PATIENCE.toNanos();
     do {
