@@ -113,7 +113,7 @@ final class OpensslEngine implements SecretArithmetic {
     return power;
   }
 
-  /** Public exponentiation with libcrypto's optimizations for products and recurring bases. */
+  /** Public exponentiation with libcrypto's optimizations for products and recurring bases. Both occur only modulo a key's public modulus, whose context is kept. */
   private final class NativePower implements ModularPower {
     @Override
     public BigInteger pow(BigInteger base, BigInteger exponent, BigInteger modulus) {
@@ -123,14 +123,14 @@ final class OpensslEngine implements SecretArithmetic {
     @Override
     public BigInteger multiply(BigInteger a, BigInteger b, BigInteger modulus) {
       Operands.checkModulus(modulus);
-      return keptOrNew(modulus).publicProduct(a.mod(modulus), b.mod(modulus));
+      return prepared(modulus).publicProduct(a.mod(modulus), b.mod(modulus));
     }
 
     @Override
     public BigInteger product(
         BigInteger a, BigInteger x, BigInteger b, BigInteger y, BigInteger modulus) {
       Operands.checkModulus(modulus);
-      Montgomery n = keptOrNew(modulus);
+      Montgomery n = prepared(modulus);
       BigInteger first = a.mod(modulus);
       BigInteger second = b.mod(modulus);
       return n.expectedBase()
