@@ -11,7 +11,7 @@ import java.util.Optional;
  * An immutable estimate of device reply times: their smoothed mean and mean deviation, as for TCP's
  * retransmission timer (RFC 6298, section 2). It decides when a device is slow enough for a request
  * to hedge with other devices. A credit limits hedging, so that a ring that is slow as a whole gets
- * no extra work. Times are on the monotonic clock.
+ * no extra work. It also tells when a machine agent is slow. Times are on the monotonic clock.
  *
  * @param usual the estimate for each kind of reply
  * @param avoided slow devices, with the time until which others are preferred
@@ -58,6 +58,13 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
    * @param phase the attempt's phase, such as {@code Voting}
    */
   public record Kind(String device, String key, String phase) {
+    private static final String APPROVING = "Approving";
+
+    /** Returns the kind of a machine agent's approvals, which is the same for all keys. */
+    public static Kind ofAgent(String agent) {
+      return new Kind(agent, "", APPROVING);
+    }
+
     /** Returns true for the same key and phase on a different device. */
     private boolean isAlike(Kind other) {
       return !device.equals(other.device) && key.equals(other.key) && phase.equals(other.phase);
@@ -119,6 +126,7 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
         slow.put(one.kind().device(), one.at().plus(AVOIDED));
         left -= 1;
       } else {
+        boolean ofDevice = !one.kind().phase().equals(Kind.APPROVING);
         double millis = one.took().toNanos() / 1e6;
         Pace before = known.get(one.kind());
         Pace pace = before == null ? new Pace(1, millis, millis / 2) : before.with(millis);
@@ -126,10 +134,14 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
         if (pace.answers() >= ENOUGH
             && pace.mean() > LEAST.toMillis()
             && pace.mean() > muchFor(one.kind(), known)) {
-          slow.put(one.kind().device(), one.at().plus(LAGGING));
+          if (ofDevice) {
+            slow.put(one.kind().device(), one.at().plus(LAGGING));
+          }
           known.remove(one.kind()); // Measure it afresh afterwards.
         }
-        left = Math.min(CREDIT_MOST, left + CREDIT_PER_ANSWER);
+        if (ofDevice) {
+          left = Math.min(CREDIT_MOST, left + CREDIT_PER_ANSWER);
+        }
       }
     }
     return new LatencyEstimator(known, slow, left);

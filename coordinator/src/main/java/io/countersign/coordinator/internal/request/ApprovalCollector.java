@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.request;
 import io.countersign.coordinator.CoordinatorLimits;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.coordinator.internal.health.LatencyEstimator;
 import io.countersign.coordinator.internal.support.With;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
@@ -23,7 +24,7 @@ import java.util.Set;
 
 /** Asks a request's agents for approval and processes their replies. */
 public final class ApprovalCollector {
-  /** If an agent has not approved within this time, all agents are asked. */
+  /** The least time that an agent has to approve, before all agents are asked. */
   private static final Duration ASK_MORE = Duration.ofSeconds(1);
 
   /** An unanswered copy of a document is assumed to have left this process after this time. */
@@ -118,15 +119,33 @@ public final class ApprovalCollector {
       return true;
     }
     QuorumView quorumView = QuorumView.of(step);
-    Instant longAgo = step.now().minus(ASK_MORE);
+
     for (Map.Entry<String, TransientState.Ask> asked : step.progress().asks().entrySet()) {
       TransientState.Ask ask = asked.getValue();
-      boolean over = ask.tries() > 1 || ask.declined().isPresent() || !ask.last().isAfter(longAgo);
+      boolean over =
+          ask.tries() > 1
+              || ask.declined().isPresent()
+              || !step.now().isBefore(slowAt(step, asked.getKey(), ask));
       if (over && step.ring().agent(asked.getKey()).filter(quorumView::lacks).isPresent()) {
         return true;
       }
     }
     return false;
+  }
+
+  /**
+   * Returns when an agent counts as slow. Under load all agents take longer, and asking more of
+   * them would slow the ring further, so the time follows that of the agent's recent approvals.
+   */
+  private static Instant slowAt(TransitionBuilder step, String agent, TransientState.Ask ask) {
+    Duration usual =
+        step.context()
+            .latencies()
+            .slowThreshold(LatencyEstimator.Kind.ofAgent(agent))
+            .orElse(ASK_MORE);
+    Duration most = step.limits().askAgainMin();
+    Duration bounded = usual.compareTo(most) < 0 ? usual : most;
+    return ask.last().plus(bounded.compareTo(ASK_MORE) > 0 ? bounded : ASK_MORE);
   }
 
   private static List<Ring.Agent> due(TransitionBuilder step) {
@@ -194,7 +213,7 @@ public final class ApprovalCollector {
     for (Ring.Agent agent : missed(step)) {
       TransientState.Ask ask = step.progress().asks().get(agent.name());
       if (ask != null) {
-        times.add(needsNobody(step) ? ask.last().plus(ASK_MORE) : nextAsk(step, agent, ask));
+        times.add(needsNobody(step) ? slowAt(step, agent.name(), ask) : nextAsk(step, agent, ask));
       }
     }
     return times;
@@ -202,7 +221,7 @@ public final class ApprovalCollector {
 
   private static Instant nextAsk(TransitionBuilder step, Ring.Agent agent, TransientState.Ask ask) {
     List<Instant> times = new ArrayList<>(List.of(ask.next()));
-    Instant askMore = ask.last().plus(ASK_MORE);
+    Instant askMore = slowAt(step, agent.name(), ask);
     if (step.now().isBefore(askMore)) {
       times.add(askMore);
     }
@@ -284,9 +303,21 @@ public final class ApprovalCollector {
             "the approval of " + message.agent() + " is dated ahead: set the clock of " + node);
       } else if (QuorumView.of(step).extendsChain(approval)) {
         keep(step, approval);
+        noteLatency(step, message.agent());
       }
     } catch (EvidenceException e) {
       step.note("the approval of " + message.agent() + " does not count: " + e.getMessage());
+    }
+  }
+
+  /** Records how long an agent took, unless it is unknown which question was answered. */
+  private static void noteLatency(TransitionBuilder step, String agent) {
+    TransientState.Ask ask = step.progress().asks().get(agent);
+    if (ask != null && ask.tries() == 1) {
+      Duration took = Duration.between(ask.last(), step.now());
+      step.saw(
+          new LatencyEstimator.Sample(
+              LatencyEstimator.Kind.ofAgent(agent), took, /* late= */ false, step.now()));
     }
   }
 

@@ -16,7 +16,10 @@ class LatencyEstimatorTest {
   private LatencyEstimator latencies = LatencyEstimator.UNKNOWN;
 
   private void answers(String device, long millis) {
-    Kind kind = new Kind(device, "main", "Voting");
+    answers(new Kind(device, "main", "Voting"), millis);
+  }
+
+  private void answers(Kind kind, long millis) {
     for (int i = 0; i < LatencyEstimator.ENOUGH; i++) {
       latencies = latencies.with(List.of(new Sample(kind, Duration.ofMillis(millis), false, NOW)));
     }
@@ -43,6 +46,17 @@ class LatencyEstimatorTest {
 
     assertThat(List.of("amber", "basalt", "cobalt"))
         .noneMatch(device -> latencies.isAvoided(device, NOW));
+  }
+
+  @Test
+  void anAgentFarSlowerThanTheOthersGetsNoExtraTimeAndAgentsEarnNoCredit() {
+    answers(Kind.ofAgent("ada"), 400);
+    answers(Kind.ofAgent("ben"), 2_000);
+
+    assertThat(latencies.slowThreshold(Kind.ofAgent("ada"))).isPresent();
+    assertThat(latencies.slowThreshold(Kind.ofAgent("ben"))).isEmpty();
+    assertThat(latencies.avoided()).isEmpty();
+    assertThat(latencies.credit()).isEqualTo(LatencyEstimator.UNKNOWN.credit());
   }
 
   @Test

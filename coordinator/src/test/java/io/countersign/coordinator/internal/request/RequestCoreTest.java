@@ -32,6 +32,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One test for each line of the table in {@link RequestCore}; the number is in its name. */
 class RequestCoreTest {
@@ -59,6 +61,35 @@ class RequestCoreTest {
       assertThat(bench.last.wake()).contains(bench.now.plus(SECOND));
       bench.tick(SECOND);
       assertThat(bench.asked()).containsExactly("agent-3-1", "agent-3-2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 1000", "1000, 2534", "4000, 5000"})
+    void line1GivesAgentsMoreTimeWhileAllAreSlow(long usualMillis, long allowedMillis) {
+      RequestBench bench = new RequestBench(Rings.SMALL);
+      for (int i = 0; i < LatencyEstimator.ENOUGH; i++) {
+        for (String agent : List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2")) {
+          bench.latencies =
+              bench.latencies.with(
+                  List.of(approval(agent, Duration.ofMillis(usualMillis), bench.now)));
+        }
+      }
+      bench.submit("parallel");
+
+      bench.tick(Duration.ofMillis(allowedMillis - 1));
+      assertThat(bench.asked()).isEmpty();
+      assertThat(bench.last.wake()).contains(bench.now.plusMillis(1));
+      bench.tick(Duration.ofMillis(1));
+
+      assertThat(bench.asked()).contains("agent-3-1", "agent-3-2");
+      bench.approve("agent-3-1");
+      assertThat(bench.last.seen())
+          .containsExactly(approval("agent-3-1", Duration.ZERO, bench.now));
+    }
+
+    private static LatencyEstimator.Sample approval(String agent, Duration took, Instant at) {
+      return new LatencyEstimator.Sample(
+          LatencyEstimator.Kind.ofAgent(agent), took, /* late= */ false, at);
     }
 
     @Test
