@@ -12,6 +12,7 @@ import io.countersign.protocol.wire.AgentProtocol;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * The actor of one hosted agent. Feeds inputs to {@link AgentCore} and executes the effects that it
@@ -112,9 +113,11 @@ final class AgentActor {
                 : new CardFailed(sign.request(), failure));
   }
 
+  /** A software card is fast, so the log waits for the queued signatures and syncs once for all. */
   private void append(Effect.Append append) {
+    Executor waking = deps.card() instanceof Card ? deps.signers()::runLast : Runnable::run;
     context.pipeToSelf(
-        deps.log().submit(List.of(append.entry())),
+        deps.log().submit(List.of(append.entry()), waking),
         (records, failure) ->
             failure == null ? new Synced(append.request()) : new LogLost(failure));
   }

@@ -134,11 +134,12 @@ public final class AgentNode {
     int most = Math.max(1, hosted.size()) * setup.limits().pendingPerAgent();
     // Pending approvals and notices are both bounded, so even a slow disk cannot fill this queue.
     this.log = GroupCommitter.start(setup.log(), most + NoticeLog.MAX_PENDING);
+    // Each approval queues its signature, and then the waking of the log.
     this.signers =
         setup
             .reader()
             .map(SigningPool::new)
-            .orElseGet(() -> new SigningPool(setup.limits().cardThreads(), most));
+            .orElseGet(() -> new SigningPool(setup.limits().cardThreads(), 2 * most));
     this.notices = new NoticeLog(setup.clock(), REFUSED, context::getLog, this::appendNotice);
     this.records =
         new RecordTaker(

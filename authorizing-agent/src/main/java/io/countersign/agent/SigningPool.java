@@ -31,7 +31,7 @@ final class SigningPool implements AutoCloseable {
   /**
    * Starts its own threads.
    *
-   * @param most the most signatures that may wait
+   * @param most the most signatures and other tasks that may wait
    */
   SigningPool(int threads, int most) {
     AtomicInteger count = new AtomicInteger();
@@ -76,6 +76,15 @@ final class SigningPool implements AutoCloseable {
       return CompletableFuture.supplyAsync(operation, executor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Runs a short task after the operations that wait now, or at once if the queue is full. */
+  void runLast(Runnable task) {
+    try {
+      executor.execute(task);
+    } catch (RejectedExecutionException full) {
+      task.run();
     }
   }
 
