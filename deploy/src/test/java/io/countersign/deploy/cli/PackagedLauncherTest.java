@@ -73,15 +73,22 @@ class PackagedLauncherTest {
   void onlyLongWorkGetsTheOptimizingCompiler() throws Exception {
     String quick = "-XX:TieredStopAtLevel=1";
     Path small = Files.writeString(home.resolve("small"), "text");
+    Path medium = Files.write(home.resolve("medium"), new byte[512 << 10]);
     Path large = home.resolve("large");
     try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw")) {
       file.setLength(17 << 20);
     }
-    for (String command : List.of("status", "sign " + small, "node kill amber")) {
+    for (String command :
+        List.of("status", "sign " + small, "sign" + (" " + small).repeat(41), "node kill amber")) {
       assertThat(run("C", command)).contains(quick).endsWith(command + "\n");
     }
     for (String command :
-        List.of("node run", "sign -", "sign " + large, "approve --document=" + large)) {
+        List.of(
+            "node run",
+            "sign -",
+            "sign " + large,
+            "sign" + (" " + medium).repeat(41),
+            "approve --document=" + large)) {
       assertThat(run("C", command)).doesNotContain(quick).endsWith(command + "\n");
     }
   }
