@@ -113,7 +113,10 @@ final class OpensslEngine implements SecretArithmetic {
     return power;
   }
 
-  /** Public exponentiation with libcrypto's optimizations for products and recurring bases. Both occur only modulo a key's public modulus, whose context is kept. */
+  /**
+   * Public exponentiation with libcrypto's optimizations for products and recurring bases. Both
+   * occur only modulo a key's public modulus, whose context is kept.
+   */
   private final class NativePower implements ModularPower {
     @Override
     public BigInteger pow(BigInteger base, BigInteger exponent, BigInteger modulus) {

@@ -207,20 +207,20 @@ public record AccessPolicy(
   }
 
   public Optional<Person> person(String name) {
-    return people.stream().filter(entry -> entry.name().equals(name)).findFirst();
+    return Named.find(people, Person::name, name);
   }
 
   public Optional<Machine> machine(String name) {
-    return machines.stream().filter(entry -> entry.name().equals(name)).findFirst();
+    return Named.find(machines, Machine::name, name);
   }
 
   public Optional<Requester> requester(String name) {
-    return requesters.stream().filter(entry -> entry.name().equals(name)).findFirst();
+    return Named.find(requesters, Requester::name, name);
   }
 
   /** Returns a key's own entry. {@link Ring#settings} supplies the defaults. */
   public Optional<Key> key(String name) {
-    return keys.stream().filter(entry -> entry.name().equals(name)).findFirst();
+    return Named.find(keys, Key::name, name);
   }
 
   /**

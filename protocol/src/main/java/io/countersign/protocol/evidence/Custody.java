@@ -176,10 +176,7 @@ public record Custody(
 
   /** Returns a key's storage, or the default: unlocked by file, and no schedule. */
   public Storage storage(String key) {
-    return keys.stream()
-        .filter(entry -> entry.name().equals(key))
-        .findFirst()
-        .orElseGet(() -> Storage.defaults(key));
+    return Named.find(keys, Storage::name, key).orElseGet(() -> Storage.defaults(key));
   }
 
   /** Returns a key's unlock mode, one of {@link Storage#MODES}. */

@@ -88,7 +88,7 @@ public record Delegations(
   }
 
   public Optional<Role> role(String name) {
-    return roles.stream().filter(entry -> entry.name().equals(name)).findFirst();
+    return Named.find(roles, Role::name, name);
   }
 
   /** Returns the roles that a person holds. */

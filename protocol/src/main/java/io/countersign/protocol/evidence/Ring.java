@@ -457,7 +457,7 @@ public final class Ring {
 
   /** Returns an agent's registration at one device. */
   public Optional<Agent> agent(String name, String device) {
-    return agentsOf(device).stream().filter(agent -> agent.name().equals(name)).findFirst();
+    return Named.find(agentsOf(device), Agent::name, name);
   }
 
   /**

@@ -37,6 +37,12 @@ public record SignedApproval(Jws jws, Approval approval) {
       jws.verify("RS256", signer.serial(), signer::verify, "approval:signature");
       return jws;
     }
+
+    /** Hashing every field would cost a good part of a signature check. */
+    @Override
+    public int hashCode() {
+      return jws.text().hashCode();
+    }
   }
 
   /** Signs with a card's RSA user key. */

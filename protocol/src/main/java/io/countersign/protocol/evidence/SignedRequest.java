@@ -31,6 +31,12 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
       read.jws().verify("ES256", requester.serial(), requester::verify, "request:signature");
       return read;
     }
+
+    /** Hashing every field would cost a good part of a signature check. */
+    @Override
+    public int hashCode() {
+      return read.jws().text().hashCode();
+    }
   }
 
   /** Signs a request as the given requester. */

@@ -15,6 +15,9 @@ public final class Octets {
 
   private final byte[] bytes;
 
+  /** Cached as in {@link String}; 0 until it is computed. */
+  private int hash;
+
   private Octets(byte[] bytes) {
     this.bytes = bytes;
   }
@@ -65,7 +68,12 @@ public final class Octets {
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(bytes);
+    int known = hash;
+    if (known == 0) {
+      known = Arrays.hashCode(bytes);
+      hash = known;
+    }
+    return known;
   }
 
   @Override

@@ -425,12 +425,26 @@ public final class QuorumView {
 
   /** Returns the wall-clock time at which the next short-lived approval stops counting. */
   Optional<Instant> nextLapse() {
+    if (!isAnyShortLived(decided().approvals()) && !isAnyShortLived(progress.approvals())) {
+      return Optional.empty(); // Every step asks, and most need not work out which approvals count.
+    }
     return stored.resolved().key().record().devices().stream()
         .flatMap(device -> approvals(device.name()).values().stream())
         .map(this::until)
         .filter(expires -> expires < stored.resolved().request().notAfter())
         .min(Long::compare)
         .map(expires -> Instant.ofEpochSecond(expires - CLOCK_MARGIN_SECONDS + 1));
+  }
+
+  private boolean isAnyShortLived(Map<String, Map<String, SignedApproval>> byDevice) {
+    for (Map<String, SignedApproval> ofDevice : byDevice.values()) {
+      for (SignedApproval signed : ofDevice.values()) {
+        if (until(signed) < stored.resolved().request().notAfter()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** Returns true if any of the agents decides manually, and so may take days. */

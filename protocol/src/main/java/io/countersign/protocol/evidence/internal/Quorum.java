@@ -173,31 +173,29 @@ public record Quorum(
     if (isOwn(ring, request, agent.name())) {
       return objection("approval:own", ownRequest());
     }
-    if (policy
-        .machine(agent.name())
-        .filter(m -> m.rules().stream().noneMatch(this::allows))
-        .isPresent()) {
+    Optional<AccessPolicy.Machine> machine = policy.machine(agent.name());
+    if (machine.isPresent() && machine.get().rules().stream().noneMatch(this::allows)) {
       return objection("approval:rule", " is a machine, and none of its rules allows this request");
     }
     if (request.purpose().equals(Grant.PURPOSE)
         && policy.kind(agent.name()) == AgentKind.MACHINE
-        && policy.machine(agent.name()).isEmpty()
+        && machine.isEmpty()
         && !policy.people().isEmpty()) {
       return objection(
           "approval:rule", " is a machine in a ring with people, and has no rule that names grant");
     }
-    boolean namesRequester =
-        policy.machine(agent.name()).stream()
-            .flatMap(machine -> machine.rules().stream())
-            .anyMatch(rule -> allows(rule) && !rule.requesters().isEmpty());
-    if (policy.kind(agent.name()) == AgentKind.MACHINE
-        && !namesRequester
-        && !RequesterRights.hasKey(policy, request.requester(), request.key())) {
+    if (!RequesterRights.hasKey(policy, request.requester(), request.key())
+        && policy.kind(agent.name()) == AgentKind.MACHINE
+        && machine.filter(this::namesRequester).isEmpty()) {
       return objection(
           "approval:rule",
           " is a machine, no rule names the requester, and the requester has no right to the key");
     }
     return Optional.empty();
+  }
+
+  private boolean namesRequester(AccessPolicy.Machine machine) {
+    return machine.rules().stream().anyMatch(rule -> allows(rule) && !rule.requesters().isEmpty());
   }
 
   private boolean allows(MachineRule rule) {
