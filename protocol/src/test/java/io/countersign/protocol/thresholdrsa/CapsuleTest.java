@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.internal.unlock.CapsuleKey;
+import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,61 @@ class CapsuleTest {
           .isEqualTo(drawn.root());
       assertThatThrownBy(() -> opening.root(List.of(first))).hasMessageContaining("capsule:root");
     }
+  }
+
+  @Test
+  void refusesARootOfOneOrMinusOneDespiteItsProof() {
+    BigInteger modulus = RECORD.modulus();
+    drawn(modulus, BigInteger.TWO).verify(modulus, Octets.EMPTY);
+    for (BigInteger root : List.of(BigInteger.ONE, modulus.subtract(BigInteger.ONE))) {
+      assertRefused(modulus, drawn(modulus, root));
+    }
+  }
+
+  @Test
+  void refusesOtherSpellingsAndValuesThatShareAFactorWithTheModulus() {
+    BigInteger prime = BigInteger.valueOf(1009);
+    BigInteger modulus = prime.multiply(BigInteger.valueOf(1013));
+    Capsule good = drawn(modulus, BigInteger.TWO);
+    good.verify(modulus, Octets.EMPTY);
+    byte[] proof = good.proof().toByteArray();
+    BigInteger unreduced = new BigInteger(1, proof, proof.length - 3, 3).add(modulus);
+    System.arraycopy(BigEndian.encode(unreduced, 3), 0, proof, proof.length - 3, 3);
+
+    assertRefused(modulus, new Capsule(good.value(), Octets.of(proof)));
+    assertRefused(modulus, new Capsule(Octets.ofHex("00" + good.value().hex()), good.proof()));
+    assertRefused(modulus, new Capsule(good.value(), Octets.ofHex(good.proof().hex() + "00")));
+    assertRefused(modulus, drawn(modulus, prime));
+    assertRefused(modulus, drawn(modulus, BigInteger.TWO, BigInteger.ZERO));
+  }
+
+  @Test
+  void opensOnlyWithAnAdditiveSharing() {
+    assertThatThrownBy(
+            () ->
+                new CapsuleOpening(
+                    TestVectors.POLYZ_2_3.record(), capsule(STEPS.get(0)), Octets.EMPTY, ENGINE))
+        .hasMessageContaining("capsule:key");
+  }
+
+  private static void assertRefused(BigInteger modulus, Capsule capsule) {
+    Checks.assertFails("capsule:proof", () -> capsule.verify(modulus, Octets.EMPTY));
+  }
+
+  /** Draws a capsule from the given numbers: the root, then the nonces. The last one repeats. */
+  private static Capsule drawn(BigInteger modulus, BigInteger... numbers) {
+    SecureRandom chosen =
+        new SecureRandom() {
+          private static final long serialVersionUID = 1L;
+          private int next;
+
+          @Override
+          public void nextBytes(byte[] bytes) {
+            BigInteger number = numbers[Math.min(next++, numbers.length - 1)];
+            System.arraycopy(BigEndian.encode(number, bytes.length), 0, bytes, 0, bytes.length);
+          }
+        };
+    return Capsule.draw(modulus, Octets.EMPTY, chosen).capsule();
   }
 
   private static CapsuleOpening opening(JsonNode step) {
