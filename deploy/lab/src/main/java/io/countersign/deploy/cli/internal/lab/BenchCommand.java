@@ -48,7 +48,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     subcommands = {BenchPrimesCommand.class, BenchPrimitivesCommand.class})
 public final class BenchCommand implements Callable<Integer> {
-  private static final Duration SETTLING = Duration.ofSeconds(10);
+  /** Nodes go on connecting to one another after {@code up} has returned. */
+  private static final Duration SETTLING = Duration.ofSeconds(30);
 
   private static final Map<BenchPart, Goal> OF_RUNNING_RINGS =
       Map.of(

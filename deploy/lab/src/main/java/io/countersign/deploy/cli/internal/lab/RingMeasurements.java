@@ -151,6 +151,10 @@ record RingMeasurements(
   }
 
   private void rates(RateBench rates) throws IOException, InterruptedException {
+    if (load.warmUp != 0 && wants(BenchPart.single, BenchPart.coordinator)) {
+      Console.say("warming up the agents with a round that does not count");
+      report.attempt(() -> rates.single(load.perRound(), load.inFlight, 1));
+    }
     if (wants(BenchPart.single)) {
       report.attempt(() -> report.add(rates.single(load.perRound(), load.inFlight, load.rounds)));
     }
