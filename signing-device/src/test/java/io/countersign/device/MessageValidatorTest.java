@@ -1,7 +1,10 @@
 package io.countersign.device;
 
 import static io.countersign.device.Refusals.assertRefuses;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.device.internal.check.MessageValidator;
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -56,7 +60,39 @@ class MessageValidatorTest {
         new Prove(null, 1, ID),
         new DeviceProtocol.ProveHop(null, 1, ID, List.of()),
         new DeviceProtocol.ProveHop(ID, 1, ID, List.of(new DeviceProtocol.Hop(1, null, ID, ID))),
-        new Prove(ID, 1, null));
+        new Prove(ID, 1, null),
+        new DeviceProtocol.PrepareUse(null, new Use("", ID, 0)),
+        new DeviceProtocol.PrepareUse(prepare(PLAN), null),
+        new DeviceProtocol.PrepareUse(prepare(PLAN), new Use(null, ID, 0)),
+        new DeviceProtocol.PrepareUse(prepare(PLAN), new Use("", null, 0)),
+        new DeviceProtocol.DecryptPartially(null, ID),
+        new DeviceProtocol.DecryptPartially(new SignPartially(ID, 1, ID, List.of()), null),
+        new DeviceProtocol.Veto(ID, null, ""),
+        new DeviceProtocol.Veto(ID, "", null),
+        new DeviceProtocol.Revoke(ID, null));
+  }
+
+  private static Prepare prepare(Plan plan) {
+    return new Prepare(ID, "", null, plan, ID, List.of());
+  }
+
+  @Test
+  void takesTheLongestListsOfEachMode() {
+    int most = Threshold.DEVICES_MAX;
+    Vote vote = new Vote(1, ID);
+    List<DeviceProtocol> longest =
+        List.of(
+            prepare(new Plan(1, "parallel", ID, 0, 0, Collections.nCopies(most, 1))),
+            prepare(new Plan(1, "serial", ID, 0, 0, Collections.nCopies(16, 1))),
+            new SignPartially(ID, 1, ID, Collections.nCopies(most, vote)),
+            new SignHop(
+                ID,
+                1,
+                ID,
+                Collections.nCopies(16, vote),
+                Collections.nCopies(15, new Hop(1, ID, ID, ID))));
+
+    assertThat(longest).allSatisfy(MessageValidator::check);
   }
 
   @ParameterizedTest

@@ -70,6 +70,8 @@ class RestoredDeviceTest {
 
     sign(custody -> custody.with(new Custody.Restore("second", device, "copy")));
     assertThatCode(() -> check(document)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> PrepareChecks.requireListed(ring, "device-2", Optional.of("second")))
+        .hasMessageContaining("restore confirm");
   }
 
   @Test
