@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import static io.countersign.protocol.testing.Variants.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import io.countersign.device.internal.core.Input;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.Vetoes;
 import io.countersign.device.internal.log.LedgerSnapshot;
+import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Dissent;
@@ -146,6 +148,19 @@ class PeopleDeviceTest {
   void aReplacedCardEndsTheVote() {
     assertOutdates(
         () -> people.take(ring, people.add(RingChange.of(ring), "ada", DEVICES)), "approval:card");
+  }
+
+  @Test
+  void aReplacedKeyOfTheRequesterEndsTheVote() {
+    RingRecord.PartyEntry requester =
+        ring.record().parties().stream()
+            .filter(one -> one.name().equals(TestRing.REQUESTER))
+            .findFirst()
+            .orElseThrow();
+    String other = Octets.of(AgreementKey.fresh().spki()).hex();
+    assertOutdates(
+        () -> people.take(ring, RingChange.of(ring).put(with(requester, "identity", other))),
+        "request:revoked");
   }
 
   @Test

@@ -2,9 +2,12 @@ package io.countersign.device;
 
 import static io.countersign.device.Refusals.assertRefuses;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.device.internal.check.QuorumCheck;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.testing.RingForge;
@@ -33,7 +36,18 @@ class QuorumTest {
     assertThat(refusal.have()).isEqualTo(1);
     assertThat(refusal.need()).isEqualTo(2);
     assertThat(refusal.detail())
-        .contains("people 1 of 2 at device-1", "approved: agent-1-1", "agent-1-2, agent-1-3");
+        .contains("people 1 of 2 at device-1", "approved: agent-1-1", "agent-1-2, agent-1-3")
+        .doesNotContain("not counted");
+  }
+
+  @Test
+  void missesNobodyWhoIsRevoked() {
+    Ring ring = Bench.RING.snapshot();
+    Bench.TEST_RING.take(ring, RingChange.of(ring).revoke("agent-1-2"));
+    QuorumCheck check = new QuorumCheck(ring, Bench.party(1), 1);
+
+    assertThatThrownBy(() -> check.require(request, List.of(first), Bench.NOW))
+        .hasMessageContaining("1 missing of: agent-1-3)");
   }
 
   @Test
