@@ -33,6 +33,40 @@ class RecordCheckTest {
   }
 
   @Test
+  void refusesNumbersBelowTheirRange() {
+    assertRecord("N is even", ADD, fields -> fields.modulus = fields.modulus.negate());
+    assertRecord("N is even", ADD, fields -> fields.modulus = BigInteger.valueOf(3));
+    assertRecord("e is 1", ADD, fields -> fields.publicExponent = 1);
+    assertRecord("v is not in", ADD, fields -> fields.v = fields.v.negate());
+    assertRecord("epoch is -1", ADD, fields -> fields.epoch = -1);
+    assertRecord("only epoch 0", MULT, fields -> fields.epoch = 1);
+  }
+
+  @Test
+  void refusesConstantsThatAPolynomialOverTheIntegersCannotHave() {
+    PublicRecord dealt = TestVectors.POLYZ_2_3.record();
+    assertRecord("not the factorial", dealt, fields -> fields.delta = BigInteger.TWO);
+    assertRecord("sigma does not fit", dealt, fields -> fields.sigma = fields.sigma.shiftLeft(1));
+    assertRecord("dBits is", dealt, fields -> fields.dBits++);
+
+    PublicRecord later = edited(dealt, fields -> fields.epoch = 1);
+    RecordCheck.constants(later);
+    RecordCheck.constants(edited(later, fields -> fields.sigma = fields.sigma.shiftLeft(1)));
+    assertRecord("sigma does not fit", later, fields -> fields.sigma = BigInteger.ZERO);
+    assertRecord("sigma does not fit", later, fields -> fields.sigma = BigInteger.ONE);
+    assertRecord("e has a factor", later, fields -> fields.publicExponent = 3);
+  }
+
+  @Test
+  void aPublicRemainderHasAtMostItsBits() {
+    PublicRecord dealt = TestVectors.POLYZ_2_3.record();
+    BigInteger limit =
+        BigInteger.ONE.shiftLeft(ReshareSizes.pubBits(dealt.shareBits(), dealt.delta()));
+    RecordCheck.constants(edited(dealt, fields -> fields.pub.set(0, limit.shiftRight(1))));
+    assertRecord("remainder exceeds", dealt, fields -> fields.pub.set(0, limit));
+  }
+
+  @Test
   void refusesABaseThatSomeoneChose() {
     // Every number is consistent with the other base; only its derivation tells.
     BigInteger three = BigInteger.valueOf(3);
