@@ -518,11 +518,9 @@
       </build>
     </profile>
     <profile>
-      <!-- Mutation testing of conditions: mvn -Ppit -pl protocol,signing-device package. Each module names its classes and tests. -->
+      <!-- Mutation testing of conditions: mvn -Ppit -pl protocol,signing-device package. Each module names groups of classes and their tests.
+           PIT runs a group's tests once more for each of its classes, so a group takes only its own fast tests. -->
       <id>pit</id>
-      <properties>
-        <pit.skip>true</pit.skip>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -543,21 +541,15 @@
               </dependency>
             </dependencies>
             <configuration>
-              <skip>${pit.skip}</skip>
               <!-- A negated condition fails nearly every test. A removed one is what a missing check looks like. -->
               <mutators>REMOVE_CONDITIONALS,CONDITIONALS_BOUNDARY</mutators>
               <threads>2</threads>
-              <timeoutConstant>20000</timeoutConstant>
+              <timeoutConstant>8000</timeoutConstant>
+              <jvmArgs>
+                <jvmArg>-XX:+UseSerialGC</jvmArg>
+              </jvmArgs>
               <outputFormats>HTML,CSV</outputFormats>
             </configuration>
-            <executions>
-              <execution>
-                <phase>package</phase>
-                <goals>
-                  <goal>mutationCoverage</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

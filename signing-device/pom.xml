@@ -52,30 +52,49 @@
   <profiles>
     <profile>
       <id>pit</id>
-      <properties>
-        <pit.skip>false</pit.skip>
-      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
-            <configuration>
-              <targetClasses>
-                <param>io.countersign.device.internal.core.HopCheck</param>
-                <param>io.countersign.device.internal.check.PrepareChecks</param>
-                <param>io.countersign.device.internal.check.QuorumCheck</param>
-                <param>io.countersign.device.internal.core.VoteCheck</param>
-              </targetClasses>
-              <targetTests>
-                <param>io.countersign.device.ChainTest</param>
-                <param>io.countersign.device.FurtherKeyCheckTest</param>
-                <param>io.countersign.device.PrepareTest</param>
-                <param>io.countersign.device.QuorumTest</param>
-                <param>io.countersign.device.ReleaseTest</param>
-                <param>io.countersign.device.RevocationTest</param>
-              </targetTests>
-            </configuration>
+            <executions>
+              <execution>
+                <id>device</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <reportsDirectory>${project.build.directory}/pit-reports/device</reportsDirectory>
+                  <targetClasses>
+                    <param>io.countersign.device.internal.check.*</param>
+                    <param>io.countersign.device.internal.core.*Check</param>
+                    <param>io.countersign.device.internal.core.*Check$*</param>
+                  </targetClasses>
+                  <targetTests>
+                    <param>io.countersign.device.AlgorithmTest</param>
+                    <param>io.countersign.device.AutomaticRecordDeviceTest</param>
+                    <param>io.countersign.device.ChainTest</param>
+                    <param>io.countersign.device.DelegationDeviceTest</param>
+                    <param>io.countersign.device.DeviceCoreTest</param>
+                    <param>io.countersign.device.ExpiredCardsTest</param>
+                    <param>io.countersign.device.*CheckTest</param>
+                    <param>io.countersign.device.KeyLimitsDeviceTest</param>
+                    <param>io.countersign.device.MandateDeviceTest</param>
+                    <param>io.countersign.device.MessageValidatorTest</param>
+                    <param>io.countersign.device.PeopleDeviceTest</param>
+                    <param>io.countersign.device.Prepare*Test</param>
+                    <param>io.countersign.device.QuorumTest</param>
+                    <param>io.countersign.device.ReleaseTest</param>
+                    <param>io.countersign.device.RestoredDeviceTest</param>
+                    <param>io.countersign.device.RevocationTest</param>
+                  </targetTests>
+                  <excludedTestClasses>
+                    <param>io.countersign.device.ForwardingCheckTest</param>
+                  </excludedTestClasses>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
