@@ -179,12 +179,7 @@ final class DeviceFront {
       if (opened.message() instanceof DeviceProtocol.NextRecord next) {
         forwardRecord(opened.from(), next);
       } else if (opened.message() instanceof DeviceProtocol message) {
-        lists
-            .completed(opened.from(), message)
-            .ifPresentOrElse(
-                whole -> forward(opened.from(), whole, InboundBudget.cost(net.sealed()), now),
-                () ->
-                    send(opened.from(), refused(message, BatchListReceiver.lacking(setup.name()))));
+        complete(opened.from(), message, InboundBudget.cost(net.sealed()), now);
       } else if (opened.message() instanceof TransferProtocol transfer) {
         largeContent
             .take(opened.from(), transfer, monotonic())
@@ -197,6 +192,19 @@ final class DeviceFront {
       e.sender().ifPresent(sender -> failed(sender, now));
     }
     return Behaviors.same();
+  }
+
+  /** A queued entry keeps its list in memory, so a list that is added counts as if it was sent. */
+  private void complete(String from, DeviceProtocol message, long bytes, Instant now) {
+    lists
+        .completed(from, message)
+        .ifPresentOrElse(
+            whole -> forward(from, whole, bytes + listBytes(whole) - listBytes(message), now),
+            () -> send(from, refused(message, BatchListReceiver.lacking(setup.name()))));
+  }
+
+  private static int listBytes(DeviceProtocol message) {
+    return message instanceof DeviceProtocol.PrepareUse entry ? entry.use().content().length() : 0;
   }
 
   /** Counts a failure towards lock-out. The sender must have been authenticated by its key. */

@@ -149,7 +149,7 @@ class SeveralSendersTest {
   }
 
   @Test
-  void theFrontAddsOnlyTheListThatTheSameSenderSent() throws Exception {
+  void theFrontAddsAndCountsOnlyTheListThatTheSameSenderSent() throws Exception {
     GatedLogStore store = new GatedLogStore();
     store.open();
     TestProbe<CoreMessage> core = KIT.createTestProbe();
@@ -157,15 +157,16 @@ class SeveralSendersTest {
     try (DeviceLog log = store.newLog(1, clock)) {
       ActorRef<DeviceFront.Message> front = front(log, core, sent);
       EnvelopeSealer hers = sealer(ALICE);
-      Octets list = Octets.of(new byte[4096]);
+      Octets list = Octets.of(new byte[64 * 1024]);
       front.tell(new DeviceFront.FromNet(hers.seal("device-1", entry(list, 0))));
       front.tell(new DeviceFront.FromNet(sealer(BOB).seal("device-1", entry(Octets.EMPTY, 1))));
       front.tell(new DeviceFront.FromNet(hers.seal("device-1", entry(Octets.EMPTY, 2))));
 
       assertThat(core.expectMessageClass(CoreMessage.Asked.class).message())
           .isEqualTo(entry(list, 0));
-      assertThat(core.expectMessageClass(CoreMessage.Asked.class).message())
-          .isEqualTo(entry(list, 2));
+      CoreMessage.Asked completed = core.expectMessageClass(CoreMessage.Asked.class);
+      assertThat(completed.message()).isEqualTo(entry(list, 2));
+      assertThat(completed.bytes()).isGreaterThan(list.length());
       assertThat(sent.receiveMessage()).isEqualTo(BOB);
     }
   }

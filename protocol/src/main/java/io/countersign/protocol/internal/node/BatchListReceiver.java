@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +20,8 @@ public final class BatchListReceiver {
   static final int KEPT = 4;
   static final String LACKING = "mandate:list";
 
-  private record Batch(String sender, String request) {}
-
-  private final Map<Batch, Octets> lists = new LinkedHashMap<>(2 * KEPT, 0.75f, true);
+  /** Each coordinator's lists by the batch's request, so that none can displace another's. */
+  private final Map<String, Map<String, Octets>> bySender = new HashMap<>();
 
   /** Returns the whole message, or empty if it needs a list that is not here. */
   public Optional<DeviceProtocol> completed(String from, DeviceProtocol message) {
@@ -29,17 +29,18 @@ public final class BatchListReceiver {
       return Optional.of(message);
     }
     Use use = entry.use();
-    Batch batch = new Batch(from, use.parent());
+    Map<String, Octets> lists =
+        bySender.computeIfAbsent(from, sender -> new LinkedHashMap<>(2 * KEPT, 0.75f, true));
     int length = use.content().length();
     if (length == 0) {
-      return Optional.ofNullable(lists.get(batch))
+      return Optional.ofNullable(lists.get(use.parent()))
           .map(list -> new Use(use.parent(), list, use.slot()))
           .map(whole -> new DeviceProtocol.PrepareUse(entry.prepare(), whole));
     }
     if (length > BatchListSender.SHORT_BYTES
         && length <= Mandate.MAX_BYTES
         && use.parent().length() <= SignedRequest.MAX_CHARS) {
-      lists.put(batch, use.content());
+      lists.put(use.parent(), use.content());
       if (lists.size() > KEPT) {
         lists.remove(lists.keySet().iterator().next());
       }

@@ -78,6 +78,15 @@ class BatchListTest {
   }
 
   @Test
+  void oneSenderCannotDisplaceTheListOfAnother() {
+    assertThat(travels(entry(1, 0))).isTrue();
+    for (int batch = 0; batch < BatchListReceiver.KEPT; batch++) {
+      assertThat(receiver.completed("coordinator-2", entry(batch, 0))).isPresent();
+    }
+    assertThat(travels(entry(1, 1))).isFalse();
+  }
+
+  @Test
   void aDeviceThatLacksAListIsSentItAgain() {
     assertThat(sent(entry(1, 0))).isEqualTo(entry(1, 0)); // This message is lost.
     sender.received(DEVICE, refused(Refusal.busy("full", 1)));
