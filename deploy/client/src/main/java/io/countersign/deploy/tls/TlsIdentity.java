@@ -3,6 +3,7 @@ package io.countersign.deploy.tls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -44,13 +45,14 @@ public final class TlsIdentity {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(in, passphrase);
       return of(store, passphrase, keystore.toString());
+    } catch (FileSystemException | GeneralSecurityException e) {
+      throw new TlsException(keystore + " cannot be read: " + e.getMessage());
     } catch (IOException e) {
       throw new TlsException(
           e.getCause() instanceof UnrecoverableKeyException
               ? "the passphrase in " + passphraseFile + " does not open " + keystore
-              : keystore + " cannot be read: " + e.getMessage());
-    } catch (GeneralSecurityException e) {
-      throw new TlsException(keystore + " cannot be read: " + e.getMessage());
+              : "%s cannot be read: it is cut short or is not a PKCS#12 file%s; copy or restore it"
+                  .formatted(keystore, e.getMessage() == null ? "" : " (" + e.getMessage() + ")"));
     } finally {
       Arrays.fill(passphrase, '\0');
     }

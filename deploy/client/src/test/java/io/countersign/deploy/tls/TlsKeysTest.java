@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.testing.TestRing;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.util.Arrays;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
@@ -71,6 +74,20 @@ class TlsKeysTest {
     assertThatThrownBy(() -> tls(keys))
         .isInstanceOf(TlsException.class)
         .hasMessageContaining("tls.p12");
+  }
+
+  @Test
+  void aTruncatedFileIsReportedAsSuch() throws IOException {
+    Path keystore = files.keys().keystore();
+    byte[] whole = Files.readAllBytes(keystore);
+    for (int length : new int[] {0, 1, 3, whole.length / 2, whole.length - 1}) {
+      Files.write(keystore, Arrays.copyOf(whole, length));
+      assertThatThrownBy(files::keys)
+          .as("%d bytes", length)
+          .isInstanceOf(TlsException.class)
+          .hasMessageContaining("tls.p12 cannot be read: it is cut short")
+          .hasMessageNotContaining("null");
+    }
   }
 
   @Test
