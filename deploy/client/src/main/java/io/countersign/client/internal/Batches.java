@@ -42,6 +42,9 @@ public final class Batches {
   /** Each entry in progress takes a connection, whose handshake pays only over several entries. */
   private static final int ENTRIES_PER_CONNECTION = 8;
 
+  /** A longer document takes one of the few uploads that a coordinator allows a requester. */
+  private static final int SHORT_BYTES = 8 * 1024;
+
   /** An approved batch needs no people, so each entry gets at least this long. */
   private static final Duration ENTRY_WAIT = Duration.ofSeconds(15);
 
@@ -151,7 +154,7 @@ public final class Batches {
         IntStream.range(0, items.size())
             .<Callable<Answer>>mapToObj(slot -> () -> entries.sign(slot, items.get(slot)))
             .toList();
-    return new Result(batch, all(calls, each));
+    return new Result(batch, all(calls, atOnce(items), each));
   }
 
   /**
@@ -214,10 +217,21 @@ public final class Batches {
     }
   }
 
-  private static List<Optional<Answer>> all(List<Callable<Answer>> calls, Listener each)
+  /**
+   * Returns the number of entries to keep in progress. Few of them may enclose a long document:
+   * more would exceed the requester's quotas of uploads and bytes, and be turned away as busy.
+   */
+  static int atOnce(List<ToBeSigned> items) {
+    long longDocuments =
+        items.stream()
+            .filter(item -> item.content().isPresent() && item.size() > SHORT_BYTES)
+            .count();
+    int most = longDocuments > LEAST_AT_ONCE ? LEAST_AT_ONCE : MOST_AT_ONCE;
+    return Math.max(LEAST_AT_ONCE, Math.min(most, items.size() / ENTRIES_PER_CONNECTION));
+  }
+
+  private static List<Optional<Answer>> all(List<Callable<Answer>> calls, int atOnce, Listener each)
       throws InterruptedException {
-    int atOnce =
-        Math.max(LEAST_AT_ONCE, Math.min(MOST_AT_ONCE, calls.size() / ENTRIES_PER_CONNECTION));
     ExecutorService threads = Executors.newFixedThreadPool(atOnce);
     try {
       List<Optional<Answer>> results = new ArrayList<>();
