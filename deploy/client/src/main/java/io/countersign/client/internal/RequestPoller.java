@@ -66,10 +66,12 @@ public final class RequestPoller<V> {
   V run(SignedRequest request, Optional<Octets> document, Duration wait, Duration held)
       throws InterruptedException {
     Instant deadline = clock.instant().plus(wait);
-    Instant submitDeadline = clock.instant().plus(submitTimeout(wait));
     Octets content =
         request.request().form().equals(SigningRequest.FORM_CONTENT) ? document.orElse(null) : null;
     Duration firstWait = wait.compareTo(held) < 0 ? Duration.ZERO : held;
+    // A coordinator may stop at the end of a long hold, and must still have time to restart.
+    Duration longer = firstWait.isZero() ? Duration.ZERO : held.minus(FIRST_WAIT);
+    Instant submitDeadline = clock.instant().plus(submitTimeout(wait)).plus(longer);
     return await(submit(request.jws().text(), content, firstWait, submitDeadline), deadline);
   }
 
