@@ -24,6 +24,10 @@ final class Nemesis implements Callable<Boolean> {
   private static final int STEP_MILLIS = 100;
   private static final int PAUSE_MILLIS = 1500;
   private static final Duration BACK = Duration.ofSeconds(60);
+
+  /** A coordinator's time without faults during a change, which could otherwise never finish. */
+  private static final Duration RESPITE = Duration.ofSeconds(20);
+
   private static final String OLD_DISK = "old-disk";
 
   private final ChaosRing ring;
@@ -75,6 +79,9 @@ final class Nemesis implements Callable<Boolean> {
         if (!ring.await(done.victims(), BACK, over) && !over.getAsBoolean()) {
           progress.accept(done.victims() + " not up " + BACK.toSeconds() + " s after " + kind);
         }
+        if (ring.coordinators().contains(node)) {
+          sleep(RESPITE, () -> !tally.isChanging());
+        }
         bounds.free(node);
       }
       TimeUnit.MILLISECONDS.sleep(random.nextInt(PAUSE_MILLIS));
@@ -98,6 +105,13 @@ final class Nemesis implements Callable<Boolean> {
     return party.role() == Role.DEVICE;
   }
 
+  private static void sleep(Duration most, BooleanSupplier early) throws InterruptedException {
+    long end = System.nanoTime() + most.toNanos();
+    while (System.nanoTime() < end && !early.getAsBoolean()) {
+      TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
+    }
+  }
+
   private ActiveFault harm(String kind, String node) throws IOException, InterruptedException {
     int number = tally.begin(kind);
     long begin = System.currentTimeMillis();
@@ -109,10 +123,7 @@ final class Nemesis implements Callable<Boolean> {
           Map.of(
               "number", number, "kind", kind, "victims", done.victims(), "detail", done.detail()));
       progress.accept("%d %s: %s, %s".formatted(number, kind, done.victims(), done.detail()));
-      long end = System.nanoTime() + faults.lasts(random).toNanos();
-      while (System.nanoTime() < end && !over.getAsBoolean()) {
-        TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
-      }
+      sleep(faults.lasts(random), over);
     } finally {
       done.undo().run();
       if (kind.equals(OLD_DISK)) {
