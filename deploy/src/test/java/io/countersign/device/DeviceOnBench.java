@@ -36,6 +36,9 @@ public final class DeviceOnBench {
   private final Map<Asked, Heard> known;
   private CoreState state = CoreState.EMPTY;
 
+  /** True while other copies can reach the same state, so that caching pays. */
+  private boolean common;
+
   /** A cache key: the state and the message, which together determine the reply. */
   private record Asked(CoreState state, DeviceProtocol question) {
     @Override
@@ -78,6 +81,7 @@ public final class DeviceOnBench {
     this.work = other.work;
     this.known = other.known;
     this.state = other.state;
+    this.common = true;
   }
 
   /** Returns an independent device with the same state. */
@@ -85,20 +89,24 @@ public final class DeviceOnBench {
     return new DeviceOnBench(this);
   }
 
-  /**
-   * Returns the replies to a message, in order. Copies of a device in the same state share computed
-   * values and proofs.
-   */
+  /** Returns the replies to a message, in order. */
   public List<DeviceProtocol> hear(String from, DeviceProtocol message, Instant now) {
-    boolean same =
-        message instanceof DeviceProtocol.SignPartially
-            || message instanceof DeviceProtocol.Prove
-            || message instanceof DeviceProtocol.SignHop hop && hop.earlier().isEmpty();
+    Heard heard = heard(from, message, now);
+    common &= heard.after() == state;
+    state = heard.after();
+    return heard.answers();
+  }
+
+  /**
+   * Like {@link #hear}, for a message that other copies get too. Copies in the same state share the
+   * computed values and proofs.
+   */
+  public List<DeviceProtocol> hearAgain(String from, DeviceProtocol message, Instant now) {
+    if (!common) {
+      return hear(from, message, now);
+    }
     Heard heard =
-        same
-            ? known.computeIfAbsent(
-                new Asked(state, message), question -> heard(from, message, now))
-            : heard(from, message, now);
+        known.computeIfAbsent(new Asked(state, message), question -> heard(from, message, now));
     state = heard.after();
     return heard.answers();
   }

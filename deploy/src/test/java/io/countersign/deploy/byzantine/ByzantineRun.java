@@ -2,11 +2,13 @@ package io.countersign.deploy.byzantine;
 
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.InsecureTestPrimes;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -18,13 +20,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * and the time limit in seconds for the first part.
  */
 public final class ByzantineRun {
-  private static final int THREADS = 2;
+  private static final int THREADS = Runtime.getRuntime().availableProcessors();
   private static final int MOST_FAULTS_SHOWN = 20;
-  private static final int FOLLOWED = 20;
+  private static final int FOLLOWED = 50;
   private static final long HOUR = 3600;
 
   private final List<Stage> stages;
-  private final boolean parallelOnly;
   private final int followed;
   private final Map<Way, Tally> tallies = new EnumMap<>(Way.class);
   private final List<String> faults = new ArrayList<>();
@@ -45,10 +46,9 @@ public final class ByzantineRun {
    * Creates a run in which one in {@code followed} requests runs from start to end; the others run
    * from the votes until an attempt ends.
    */
-  ByzantineRun(List<Stage> stages, boolean parallelOnly, int followed, long seed) {
+  ByzantineRun(List<Stage> stages, int followed, long seed) {
     this.followed = followed;
     this.stages = stages;
-    this.parallelOnly = parallelOnly;
     this.next = new AtomicLong(seed);
   }
 
@@ -58,22 +58,31 @@ public final class ByzantineRun {
     Threshold ofThree = new Threshold(3, 5);
     TestRing two = TestRing.of(2, 4, 2, 2);
     Threshold ofTwo = new Threshold(2, 4);
-    List<Stage> small = List.of(Stage.small(three, ofThree), Stage.small(two, ofTwo));
+    List<Stage> small =
+        List.of(
+            Stage.small(three, ofThree),
+            Stage.small(two, ofTwo),
+            Stage.reshared(three, ofTwo, ofThree, InsecureTestPrimes.small()),
+            Stage.reshared(two, ofThree, ofTwo, InsecureTestPrimes.small()));
     boolean good =
-        new ByzantineRun(small, false, FOLLOWED, seed)
+        new ByzantineRun(small, FOLLOWED, seed)
             .run("512 bits", Long.parseLong(args[1]), Long.parseLong(args[3]));
     long real = Long.parseLong(args[2]);
-    good &=
-        new ByzantineRun(List.of(Stage.real(three, ofThree)), false, FOLLOWED, seed)
-            .run("2048 bits", real, HOUR);
-    good &=
-        new ByzantineRun(List.of(Stage.plain(two, ofTwo)), true, FOLLOWED, seed)
-            .run("imported", real, HOUR);
+    if (real > 0) {
+      Map<String, Stage> large = new LinkedHashMap<>();
+      large.put("2048 bits", Stage.real(three, ofThree));
+      large.put("imported", Stage.plain(two, ofTwo));
+      large.put("reshared", Stage.reshared(three, ofTwo, ofThree, InsecureTestPrimes.third()));
+      for (Map.Entry<String, Stage> one : large.entrySet()) {
+        good &=
+            new ByzantineRun(List.of(one.getValue()), FOLLOWED, seed).run(one.getKey(), real, HOUR);
+      }
+    }
     System.exit(good ? 0 : 1);
   }
 
   /**
-   * Runs trials on two threads until enough wrong values were sent or time is up, and prints the
+   * Runs trials on every core until enough wrong values were sent or time is up, and prints the
    * results.
    */
   boolean run(String what, long wanted, long mostSeconds) throws InterruptedException {
@@ -127,7 +136,7 @@ public final class ByzantineRun {
   Played one(long seed) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
     Stage stage = stages.get(random.nextInt(stages.size()));
-    String mode = parallelOnly || random.nextBoolean() ? "parallel" : "serial";
+    String mode = !stage.signsSerially() || random.nextBoolean() ? "parallel" : "serial";
     int number = random.nextInt(Stage.REQUESTS);
     return random.nextInt(followed) == 0
         ? whole(stage, mode, number, random)

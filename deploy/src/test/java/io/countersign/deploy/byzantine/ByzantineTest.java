@@ -7,6 +7,7 @@ import io.countersign.device.DeviceOnBench;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.InsecureTestPrimes;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
@@ -28,7 +29,7 @@ class ByzantineTest {
 
   @Test
   void nobodyHonestIsBlamedForWhatDevicesDoAndTheSignatureComes() {
-    ByzantineRun run = new ByzantineRun(List.of(STAGE), false, 3, 0);
+    ByzantineRun run = new ByzantineRun(List.of(STAGE), 3, 0);
     Set<Way> seen = new HashSet<>();
 
     for (long seed = 0; seed < SEEDS; seed++) {
@@ -38,6 +39,21 @@ class ByzantineTest {
     }
 
     assertThat(seen).containsExactlyInAnyOrder(Way.values());
+  }
+
+  @Test
+  void wrongValuesAreBlamedAfterAResharingAndARefresh() {
+    Stage reshared =
+        Stage.reshared(STAGE.people, new Threshold(3, 5), THRESHOLD, InsecureTestPrimes.small());
+    ByzantineRun run = new ByzantineRun(List.of(reshared), 10, 0);
+    Set<Way> seen = new HashSet<>();
+    for (long seed = 0; seed < 40; seed++) {
+      Played played = run.one(seed);
+
+      assertThat(played.outcome().faults()).as("seed " + seed).isEmpty();
+      played.liars().values().forEach(liar -> seen.add(liar.way()));
+    }
+    assertThat(seen).contains(Way.OTHER_EPOCH, Way.WRONG);
   }
 
   /** Shows that the test above can fail, by declaring a liar honest. */

@@ -24,9 +24,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Signs arbitrary values with a device's identity key, as the honest device signs its results. */
 final class Forger {
+  /** The few requests that all trials share, by their text. */
+  private static final Map<String, SignedRequest> REQUESTS = new ConcurrentHashMap<>();
+
   final Ring ring;
   final String name;
   private final IdentitySigner identity;
@@ -51,7 +55,9 @@ final class Forger {
   }
 
   void prepared(Prepare prepare) {
-    SignedRequest request = SignedRequest.verified(prepare.signedRequest(), ring);
+    SignedRequest request =
+        REQUESTS.computeIfAbsent(
+            prepare.signedRequest(), text -> SignedRequest.verified(text, ring));
     Ring.KeySet key = ring.key(request.request().key()).orElseThrow();
     SigningMode mode = SigningMode.fromLabel(prepare.plan().mode());
     sessions.put(

@@ -7,8 +7,6 @@ import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import java.math.BigInteger;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Secrets that the liars know and no real device would: every share of the key, the shares of
@@ -17,30 +15,28 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Loot {
   final SecretArithmetic engine = Engines.best();
   final BigInteger factor;
-  private final Dealing shares;
-  private final Dealing former;
-  private final Map<String, KeyShare> loaded = new ConcurrentHashMap<>();
+  private final Shares shares;
+  private final Shares former;
 
   /** A share and the public sharing data it belongs to. */
   record Share(PublicRecord record, KeyShare share) {}
 
   Loot(Dealing shares, Dealing former, BigInteger factor) {
+    this(Shares.of(shares), Shares.of(former), factor);
+  }
+
+  Loot(Shares shares, Shares former, BigInteger factor) {
     this.shares = shares;
     this.former = former;
     this.factor = factor;
   }
 
   Share share(Family family, int device) {
-    return new Share(shares.record(family), load("now", shares, family, device));
+    return new Share(shares.record(family), shares.share(family, device));
   }
 
-  /** Returns the same device's share from the other dealing. */
+  /** Returns the same device's share from the other dealing or epoch. */
   Share formerShare(Family family, int device) {
-    return new Share(former.record(family), load("former", former, family, device));
-  }
-
-  private KeyShare load(String when, Dealing dealing, Family family, int device) {
-    return loaded.computeIfAbsent(
-        when + " " + family + " " + device, name -> dealing.share(family, device).load(engine));
+    return new Share(former.record(family), former.share(family, device));
   }
 }

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.UncheckedRing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
@@ -19,6 +20,7 @@ import io.countersign.protocol.thresholdrsa.InsecureTestPrimes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SafePrimes;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import io.countersign.protocol.wire.AgentProtocol;
 import java.math.BigInteger;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -50,13 +53,22 @@ final class Stage {
   final TestRing people;
   final Threshold threshold;
   final Loot loot;
+  private final Ring ring;
+  private final IntFunction<ShareVault> vaultOf;
   private final Map<String, ShareVault> vaults = new ConcurrentHashMap<>();
   private final Map<String, SignedRequest> requests = new ConcurrentHashMap<>();
   private final Map<String, Opening> openings = new ConcurrentHashMap<>();
   private final Map<String, String> approvals = new ConcurrentHashMap<>();
 
-  private Stage(TestRing ring, Threshold threshold, Loot loot) {
-    this.people = ring;
+  private Stage(TestRing people, Threshold threshold, Loot loot) {
+    this(people, people.ring(), index -> DealtVault.of(people, index), threshold, loot);
+  }
+
+  private Stage(
+      TestRing people, Ring ring, IntFunction<ShareVault> vaultOf, Threshold threshold, Loot loot) {
+    this.people = people;
+    this.ring = ring;
+    this.vaultOf = vaultOf;
     this.threshold = threshold;
     this.loot = loot;
   }
@@ -83,6 +95,21 @@ final class Stage {
     return new Stage(ring.withMain(now), threshold, new Loot(now, deal.get(), factor));
   }
 
+  /**
+   * Uses a key that was dealt with another threshold, reshared and then refreshed. The liars also
+   * have the shares from before the refresh.
+   */
+  static Stage reshared(TestRing people, Threshold from, Threshold to, SafePrimes primes) {
+    Shares former = Shares.of(dealer().deal(primes, from, Set.of(Family.ADD))).reshared(to);
+    Shares now = former.reshared(to);
+    return new Stage(
+        people,
+        UncheckedRing.with(people.ring(), TestRing.MAIN, now.records()),
+        index -> DealtVault.of(TestRing.MAIN, now.record(Family.ADD), now.share(Family.ADD, index)),
+        to,
+        new Loot(now, former, InsecureTestPrimes.factor(primes)));
+  }
+
   private static Stage dealt(TestRing ring, Threshold threshold, Supplier<SafePrimes> primes) {
     Set<Family> families = Set.of(Family.ADD, Family.MULT);
     Dealing now = dealer().deal(primes.get(), threshold, families);
@@ -96,7 +123,12 @@ final class Stage {
   }
 
   Ring ring() {
-    return people.ring();
+    return ring;
+  }
+
+  /** Returns false for an imported or reshared key, which signs only in parallel mode. */
+  boolean signsSerially() {
+    return ring.key(TestRing.MAIN).orElseThrow().sharing(SigningMode.SERIAL).isPresent();
   }
 
   List<String> devices() {
@@ -108,7 +140,7 @@ final class Stage {
   /** Returns a real device with empty state. */
   DeviceOnBench device(String name) {
     int index = ring().key(TestRing.MAIN).orElseThrow().indexOf(name).orElseThrow();
-    ShareVault vault = vaults.computeIfAbsent(name, n -> DealtVault.of(people, index));
+    ShareVault vault = vaults.computeIfAbsent(name, n -> vaultOf.apply(index));
     return new DeviceOnBench(ring(), name, vault, people.identity(name));
   }
 

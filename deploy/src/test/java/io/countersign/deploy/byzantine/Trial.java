@@ -151,8 +151,17 @@ class Trial {
       return;
     }
     DeviceProtocol question = (DeviceProtocol) sent.message();
+    // A hop may carry a liar's value, which the device must check every time.
+    boolean repeats =
+        question instanceof DeviceProtocol.SignHop
+            ? liars.values().stream().allMatch(liar -> liar.lies() == 0)
+            : question instanceof DeviceProtocol.SignPartially
+                || question instanceof DeviceProtocol.Prove;
+    DeviceOnBench device = device(sent.to());
     List<DeviceProtocol> honest =
-        device(sent.to()).hear(TestRing.COORDINATOR, question, clock(sent.to()));
+        repeats
+            ? device.hearAgain(TestRing.COORDINATOR, question, clock(sent.to()))
+            : device.hear(TestRing.COORDINATOR, question, clock(sent.to()));
     Liar liar = liars.get(sent.to());
     if (liar == null) {
       honest.forEach(answer -> answer(sent.to(), Duration.ZERO, answer));
