@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Plans a request's signing attempts, enforces their deadlines and handles their failure. */
@@ -264,7 +265,7 @@ final class Attempts {
     Phase phase = step.progress().phase();
     List<Integer> silent = new ArrayList<>();
     Map<Integer, Pending> waiting = new HashMap<>(phase.waiting());
-    for (Map.Entry<Integer, Pending> entry : phase.waiting().entrySet()) {
+    for (Map.Entry<Integer, Pending> entry : new TreeMap<>(phase.waiting()).entrySet()) {
       Pending pending = entry.getValue();
       int device = entry.getKey();
       if (pending.isDue(step.now()) || step.health().lost(step.resolved().nameOf(device))) {

@@ -513,6 +513,16 @@ class RequestCoreTest {
       assertThat(bench.last.events()).isEmpty();
     }
 
+    /** The order of a copied map differs between processes, and so would a simulation's. */
+    @Test
+    void line14AsksAgainInTheOrderOfTheSigners() {
+      RequestBench bench = RequestBench.voting("parallel");
+
+      bench.tick(VOTE.dividedBy(2));
+
+      assertThat(bench.questions().names()).containsExactly("device-1", "device-2");
+    }
+
     @Test
     void line15PlansAroundASilentDeviceAndBlamesNobody() {
       RequestBench bench = RequestBench.voting("parallel");
