@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ final class Client {
   private boolean settled;
   private String waitsFor = "not accepted";
   private boolean cardsExpired;
+  private BooleanSupplier overtaken = () -> false;
   private final ActorRef<Reply> line;
   private int questions;
 
@@ -186,6 +188,11 @@ final class Client {
     cardsExpired = true;
   }
 
+  /** Lets a request for a record end without a signature once another record has its number. */
+  void giveUpWhen(BooleanSupplier numberIsTaken) {
+    overtaken = numberIsTaken;
+  }
+
   /** Fetches the result again, which must not have changed. */
   void askAgain() {
     settled = false;
@@ -243,7 +250,9 @@ final class Client {
         world.trace().say(name, "is accepted as " + request.id().hex().substring(0, 8));
       }
     }
-    if (reply instanceof NotFound && accepted) {
+    if (overtaken.getAsBoolean()) {
+      settled = true;
+    } else if (reply instanceof NotFound && accepted) {
       world.trace().broken("I6", name, "was accepted, and its request is not known any more");
     } else if (reply instanceof Found found && found.view().over()) {
       ended(found);

@@ -73,7 +73,7 @@ final class DeviceNode extends Node {
             clock(),
             segmentBytes());
     log.agree(ring);
-    ShareVault vault = ShareVault.closed(Engines.best());
+    ShareVault vault = ShareVault.closed(folder == null ? FixtureEngine.INSTANCE : Engines.best());
     ShareSource source = folder == null ? SAME_SHARES : folder.source(ring, files);
     GuardSetup guard =
         new GuardSetup(
@@ -148,7 +148,7 @@ final class DeviceNode extends Node {
       throw new IllegalStateException("the shares of " + name() + " were destroyed");
     }
     checker.arms(name());
-    return folder == null ? world().known().vault(name()) : source.open();
+    return folder == null ? FixtureEngine.INSTANCE.vault(world().known(), name()) : source.open();
   }
 
   private List<String> destroy() {

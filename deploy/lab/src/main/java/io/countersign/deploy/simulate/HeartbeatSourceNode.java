@@ -1,6 +1,7 @@
 package io.countersign.deploy.simulate;
 
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.guard.BeatSealer;
 import io.countersign.protocol.guard.PairSecret;
@@ -22,6 +23,7 @@ final class HeartbeatSourceNode {
   private final String name;
   private final List<String> devices;
   private final SimulatedClock clock;
+  private final Beat.Kind kind;
   private int incarnation;
   private @Nullable BeatSealer sealer;
 
@@ -30,6 +32,10 @@ final class HeartbeatSourceNode {
     this.network = network;
     this.name = name;
     this.devices = devices;
+    // One source signs. The others use the sequence, which costs a fraction of that.
+    List<String> sources = world.known().names(Role.HEARTBEAT);
+    boolean signs = sources.indexOf(name) == Math.floorMod(world.seed(), sources.size());
+    this.kind = signs ? Beat.Kind.SIGNED : Beat.Kind.SEQUENCE;
     this.clock = new SimulatedClock(world.timeline());
   }
 
@@ -64,7 +70,7 @@ final class HeartbeatSourceNode {
   private void send(BeatSealer own) {
     if (sealer == own) {
       for (String device : devices) {
-        network.beat(name, device, own.beat(device, Beat.Kind.SIGNED, clock.millis()));
+        network.beat(name, device, own.beat(device, kind, clock.millis()));
       }
       world.timeline().after(PERIOD, () -> send(own));
     }

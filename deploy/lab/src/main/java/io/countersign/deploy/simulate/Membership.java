@@ -1,7 +1,6 @@
 package io.countersign.deploy.simulate;
 
 import io.countersign.agent.Card;
-import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.Enrolment;
@@ -210,9 +209,10 @@ final class Membership {
     List<PartialSignature> partials = new ArrayList<>();
     for (int signer : signers) {
       try (KeyShare share =
-          world.known().share(key.device(signer).name(), sharing).load(Engines.best())) {
+          world.known().share(key.device(signer).name(), sharing).load(FixtureEngine.INSTANCE)) {
         partials.add(
-            new PartialSigner(sharing, share, Engines.best(), new SeededRandom(world.seed()))
+            new PartialSigner(
+                    sharing, share, FixtureEngine.INSTANCE, new SeededRandom(world.seed()))
                 .partial(header, message));
       }
     }

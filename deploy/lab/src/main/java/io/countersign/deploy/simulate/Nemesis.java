@@ -15,7 +15,7 @@ final class Nemesis {
   private static final Duration LEAST_STALL = Duration.ofSeconds(8);
 
   /** Long enough for the coordinator to notice that the node is down, even on a lossy network. */
-  private static final Duration RESTORING = Duration.ofSeconds(14);
+  static final Duration RESTORING = Duration.ofSeconds(14);
 
   private static final Duration POWERING_UP = Duration.ofSeconds(5);
   private static final Duration MOST_UPTIME = Duration.ofDays(400);

@@ -7,6 +7,7 @@ import io.countersign.deploy.node.Failures;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.deploy.node.NodeExit;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.log.LogOwner;
 import io.countersign.protocol.log.NodeLog;
@@ -16,6 +17,7 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,7 @@ abstract class Node {
   private boolean takesRecords;
   private boolean held;
   private int halts;
+  private @Nullable LogEntry pending;
   private @Nullable ActorRef<Object> process;
   private SimulatedDisk.@Nullable Mount mount;
 
@@ -141,6 +144,7 @@ abstract class Node {
           }
         };
     try {
+      logPending(files);
       Behavior<SealedEnvelope> node = open(files, outbox);
       process =
           world
@@ -154,6 +158,22 @@ abstract class Node {
       network.starts(this);
     } catch (IOException | RuntimeException e) {
       ended(files, e);
+    }
+  }
+
+  /** Has an entry written before the next start, as a command does while the node is down. */
+  final void logAtNextStart(LogEntry entry) {
+    pending = entry;
+  }
+
+  private void logPending(SimulatedDisk.Mount files) throws IOException {
+    if (pending != null) {
+      try (NodeLog log =
+          NodeLog.open(
+              new SimulatedLog(name, files), owner(), clock, segmentBytes(), entry -> {})) {
+        log.commit(List.of(pending));
+      }
+      pending = null;
     }
   }
 

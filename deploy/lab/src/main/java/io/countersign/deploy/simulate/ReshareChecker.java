@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
  * <ul>
  *   <li>The public keys never change, and no two records of one number are signed (I3).
  *   <li>At least t devices, and all that the newest record names as holders, have its shares on
- *       disk (I9).
+ *       disk (I9). A holder is excused if a restore took the share from it.
  *   <li>Only a valid automatic record is exempt from approvals; {@link ActionChecker} enforces it.
  *   <li>A receipt follows the destruction, and nothing obsolete is left in the end (I1).
  * </ul>
@@ -109,12 +109,12 @@ final class ReshareChecker {
       List<String> holders =
           new ArrayList<>(key.record().devices().stream().map(KeyRecord.Device::name).toList());
       holders.removeAll(KeyEpochs.absent(ring(), key.name()));
+      holders.removeIf(device -> folder(device).hasLost(key));
       if (holders.size() < key.record().threshold()) {
         trace.broken("I9", key.name(), "is held only by " + holders);
       }
       for (String device : holders) {
-        if (!key.families().values().stream()
-            .allMatch(one -> folder(device).holds(key.name(), one))) {
+        if (!folder(device).holds(key)) {
           trace.broken(
               "I9",
               device,

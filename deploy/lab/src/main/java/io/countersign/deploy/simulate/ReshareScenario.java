@@ -62,6 +62,11 @@ enum ReshareScenario {
     if (this == REPLACE) {
       change.leave(FIRST);
     }
+    return order(world, ring, change);
+  }
+
+  /** Returns the request for the record that makes a change. */
+  static Client.Order order(World world, Ring ring, RingChange change) {
     RecordDraft draft =
         RecordDraft.of(ring, change.configuration(world.now()), 1, Wire.MAX_CONTENT);
     return new Client.Order(
@@ -71,6 +76,11 @@ enum ReshareScenario {
         SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
         "parallel",
         Octets.of(draft.unsigned().octets()));
+  }
+
+  /** Returns true if every key can spare a device throughout, so that one may be restored. */
+  boolean hasSpare() {
+    return this == SHRINK || this == REFRESH;
   }
 
   /** Returns true if a ring has the new shares, whether or not all devices hold theirs. */

@@ -1,6 +1,7 @@
 package io.countersign.deploy.simulate;
 
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.log.LogRecord;
@@ -19,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +41,7 @@ public final class ReshareSimulation {
   private static final Duration LOOK = Duration.ofMillis(500);
   private static final Duration DEADLINE = Duration.ofMinutes(5);
   private static final int MOST_FAULTS = 6;
+  private static final int UNRESTORED_ONE_IN = 4;
   private static final List<String> MODES = List.of("parallel", "serial");
 
   private final World world;
@@ -49,6 +53,8 @@ public final class ReshareSimulation {
   private final ByzantineDevice liar;
   private final List<Client> clients = new ArrayList<>();
   private final Map<Integer, RunHeader> headers = new HashMap<>();
+  private @Nullable Restorer restorer;
+  private @Nullable Client administrator;
   private boolean away;
   private boolean named;
 
@@ -65,9 +71,7 @@ public final class ReshareSimulation {
         new State(
             List.of(),
             FixtureRing.get().names(Role.DEVICE).stream()
-                .collect(
-                    Collectors.toMap(
-                        name -> name, name -> ShareFolder.dealt(FixtureRing.get(), name))),
+                .collect(Collectors.toMap(name -> name, ShareFolder::dealt)),
             Duration.ZERO);
   }
 
@@ -114,7 +118,17 @@ public final class ReshareSimulation {
     // A fault could keep the liar from being asked to deal.
     int faults =
         scenario == ReshareScenario.LIAR ? 0 : 1 + World.random(seed, "plan").nextInt(MOST_FAULTS);
-    return new ReshareSimulation(seed, scenario, "", reader).run(faults).outcome();
+    ReshareSimulation simulation = new ReshareSimulation(seed, scenario, "", reader);
+    simulation.planRestore();
+    return simulation.run(faults).outcome();
+  }
+
+  private void planRestore() {
+    Random random = world.random("restored device");
+    if (scenario.hasSpare() && random.nextInt(UNRESTORED_ONE_IN) != 0) {
+      DeviceNode device = site.devices.get(random.nextInt(site.devices.size()));
+      restorer = new Restorer(world, device, folder(device), checker::ring);
+    }
   }
 
   /** Returns the persisted steps of every role in a replacement and in a refresh. */
@@ -180,10 +194,13 @@ public final class ReshareSimulation {
     site.start();
     runFor(WARM_UP);
     watch();
+    if (restorer != null) {
+      beforeOrder(restorer);
+    }
     Ring start = checker.ring();
     world.trace().say("administrator", "orders " + scenario);
     away = scenario == ReshareScenario.AWAY;
-    begin("administrator", scenario.order(world, start));
+    administrator = begin("administrator", scenario.order(world, start));
     Nemesis nemesis = new Nemesis(world, site.network, site.nodes, site.sources);
     nemesis.planTransient(faults, FAULTS);
     if (faults > 0) {
@@ -198,7 +215,10 @@ public final class ReshareSimulation {
         () -> ReshareOrder.pending(checker.ring(), world.now()).isEmpty(),
         "I6",
         () -> "has a device that does not catch up");
-    await(() -> checker.leftovers().isEmpty(), "I1", () -> "still has " + checker.leftovers());
+    awaitCleanup();
+    if (restorer != null) {
+      afterOrder(restorer);
+    }
     signInBothModes();
     await(
         () -> clients.stream().allMatch(Client::isDone),
@@ -209,6 +229,52 @@ public final class ReshareSimulation {
     if (scenario == ReshareScenario.LIAR && !named) {
       world.trace().broken("I4", liar.name(), "is not named for its wrong sub-share");
     }
+  }
+
+  private void awaitCleanup() {
+    await(() -> checker.leftovers().isEmpty(), "I1", () -> "still has " + checker.leftovers());
+  }
+
+  private void beforeOrder(Restorer restore) {
+    await(() -> !administer(restore::listing), "I6", () -> "has not listed the backup");
+    restore.act();
+    runFor(LOOK);
+    restore.act();
+  }
+
+  /** Requires that the restored device comes back, and that a refresh gives it all its shares. */
+  private void afterOrder(Restorer restore) {
+    restore.finish();
+    RollbackChecker rollbacks = site.checker.rollbacks();
+    await(
+        () -> restore.isBack(checker.ring()) && !rollbacks.isPending(),
+        "I6",
+        () -> "has not taken the restored device back");
+    await(
+        () ->
+            !administer(restore::refresh)
+                && restore.lacking(checker.ring()).isEmpty()
+                && ReshareOrder.pending(checker.ring(), world.now()).isEmpty(),
+        "I6",
+        () -> "has not given the restored device " + restore.lacking(checker.ring()));
+    awaitCleanup();
+  }
+
+  /**
+   * Asks for a record with a change, unless the administrator still waits for another.
+   *
+   * @param wanted returns the change that a ring still needs, if any
+   * @return true while the change is needed
+   */
+  private boolean administer(Function<Ring, Optional<RingChange>> wanted) {
+    Ring ring = checker.ring();
+    Optional<RingChange> change = wanted.apply(ring);
+    if (change.isPresent() && (administrator == null || administrator.isDone())) {
+      String name = "administrator-" + clients.size();
+      administrator = begin(name, ReshareScenario.order(world, ring, change.get()));
+      administrator.giveUpWhen(() -> checker.ring().sequence() > ring.sequence());
+    }
+    return change.isPresent();
   }
 
   private void watch() {
@@ -267,6 +333,9 @@ public final class ReshareSimulation {
         }
       }
     }
+    if (restorer != null) {
+      restorer.count();
+    }
     String why = message instanceof ReshareMessage.Declined no ? " " + no.refusal().check() : "";
     world
         .trace()
@@ -303,12 +372,13 @@ public final class ReshareSimulation {
     }
   }
 
-  private void begin(String name, Client.Order order) {
+  private Client begin(String name, Client.Order order) {
     Client client = new Client(world, site.coordinator, this::hasLied, name, order);
     clients.add(client);
     crashes.ignore(client.request());
     site.checker.asks(client.request(), client.document());
     client.begin();
+    return client;
   }
 
   private ShareFolder folder(DeviceNode device) {
@@ -320,6 +390,9 @@ public final class ReshareSimulation {
     while (world.trace().broken().isEmpty() && !done.getAsBoolean()) {
       if (world.timeline().now().compareTo(end) > 0) {
         world.trace().broken(invariant, "the ring", problem.get());
+      }
+      if (restorer != null) {
+        administer(restorer::confirmation);
       }
       runFor(LOOK);
     }

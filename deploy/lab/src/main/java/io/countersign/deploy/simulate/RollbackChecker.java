@@ -1,6 +1,7 @@
 package io.countersign.deploy.simulate;
 
 import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.log.Rollback;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -34,6 +35,9 @@ final class RollbackChecker {
   /** Restored nodes whose log records the halt. */
   private final Set<String> halted = new HashSet<>();
 
+  /** Nodes restored from a backup, which accept their first rollback by themselves. */
+  private final Set<String> fromBackup = new HashSet<>();
+
   RollbackChecker(Trace trace, String coordinator) {
     this.trace = trace;
     this.coordinator = coordinator;
@@ -44,10 +48,13 @@ final class RollbackChecker {
     if (node.equals(coordinator) && isOfKind(line, HeadWitness.WITNESS)) {
       LogRecord record = LogRecord.ofLine(line);
       witnessed.merge(record.text("node"), record.number("n"), Math::max);
+    } else if (isOfKind(line, Restoration.RESTORED)) {
+      fromBackup.add(node);
     } else if (isOfKind(line, Rollback.FOUND)) {
       halted.add(node);
     } else if (isOfKind(line, Rollback.ACCEPTED)) {
       restored.remove(node);
+      fromBackup.remove(node);
       mustHalt.remove(node);
       halted.remove(node);
     }
@@ -77,6 +84,8 @@ final class RollbackChecker {
   void halts(String node) {
     if (!restored.contains(node)) {
       trace.broken("I9", node, "halts although it was not rolled back");
+    } else if (fromBackup.contains(node)) {
+      trace.broken("I9", node, "halts although its log says that it was restored from a backup");
     }
   }
 

@@ -17,11 +17,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -33,10 +36,12 @@ import java.util.stream.Stream;
 final class ShareFolder implements AutoCloseable {
   private static final ScryptCost CHEAPEST = new ScryptCost(14, 8, 1);
   private static final String SHARE = ".share";
+  private static final Map<String, Map<String, Octets>> DEALT = new ConcurrentHashMap<>();
 
   private final String device;
   private final Path path;
   private Map<String, Octets> seen = Map.of();
+  private final Set<String> lost = new HashSet<>();
   private Consumer<Change> watcher = change -> {};
 
   /** The files before and after one operation, by name. */
@@ -73,7 +78,12 @@ final class ShareFolder implements AutoCloseable {
   }
 
   /** Returns the files of a device's shares as first dealt. */
-  static Map<String, Octets> dealt(FixtureRing known, String device) {
+  static Map<String, Octets> dealt(String device) {
+    return DEALT.computeIfAbsent(device, ShareFolder::deal);
+  }
+
+  private static Map<String, Octets> deal(String device) {
+    FixtureRing known = FixtureRing.get();
     String serial = known.identity(device).publicKey().serial();
     try (ShareFolder folder = new ShareFolder(device, Map.of());
         Passphrase passphrase = passphrase();
@@ -98,6 +108,10 @@ final class ShareFolder implements AutoCloseable {
     return new ShareSource() {
       @Override
       public ShareVault open() {
+        if (ring.sequence() == 0 && files().equals(dealt(device))) {
+          // Every run starts so, and need not repeat scrypt and the check of these shares.
+          return FixtureRing.get().vault(device);
+        }
         try (Passphrase passphrase = passphrase()) {
           return ShareVault.open(path, ring, device, passphrase, Engines.best());
         }
@@ -149,6 +163,29 @@ final class ShareFolder implements AutoCloseable {
       put(last, Octets.of(new byte[old.length()]));
     }
     seen = files();
+  }
+
+  /** Replaces all files with an older copy. No process may be running. */
+  void restore(Map<String, Octets> older) {
+    for (String name : files().keySet()) {
+      delete(path.resolve(name));
+      if (!older.containsKey(name)) {
+        lost.add(name);
+      }
+    }
+    older.forEach(this::put);
+    seen = older;
+  }
+
+  /** Returns true if a restore took away a share of this epoch of the key. */
+  boolean hasLost(Ring.KeySet key) {
+    return key.families().values().stream()
+        .anyMatch(sharing -> lost.stream().anyMatch(name -> isOf(name, sharing)));
+  }
+
+  /** Returns true if the shares of all families of a key are on disk. */
+  boolean holds(Ring.KeySet key) {
+    return key.families().values().stream().allMatch(sharing -> holds(key.name(), sharing));
   }
 
   /** Returns true if all rows of a share are on disk. */

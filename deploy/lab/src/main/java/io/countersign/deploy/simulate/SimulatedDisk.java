@@ -48,11 +48,12 @@ final class SimulatedDisk {
     AFTER_RECORD
   }
 
-  /** A copy of the log and the guard's mark. It can be restored only once. */
+  /** A copy of the log, the records and the guard's mark. It can be restored only once. */
   record Backup(
       Map<Integer, SimulatedFile> segments,
       Map<Integer, Integer> told,
       long entries,
+      Map<Long, String> records,
       @Nullable Mark mark) {}
 
   /** Creates an empty disk; {@code recorded} receives each log line once it is durable. */
@@ -182,16 +183,18 @@ final class SimulatedDisk {
   Backup backUp() {
     Map<Integer, SimulatedFile> copies = new TreeMap<>();
     segments.forEach((number, medium) -> copies.put(number, medium.durableCopy()));
-    return new Backup(copies, Map.copyOf(told), entries, mark);
+    return new Backup(copies, Map.copyOf(told), entries, Map.copyOf(records), mark);
   }
 
-  /** Replaces the log and the mark with a backup. No process may be running. */
+  /** Replaces the log, the records and the mark with a backup. No process may be running. */
   void restore(Backup backup) {
     segments.clear();
     segments.putAll(backup.segments());
     told.clear();
     told.putAll(backup.told());
     entries = backup.entries();
+    records.clear();
+    records.putAll(backup.records());
     mark = backup.mark();
   }
 

@@ -8,15 +8,16 @@
  *   <li>{@code Timeline} and {@code Threadless} replace time and threads; {@code Network} and the
  *       {@code Simulated...} classes replace the network, disks and clocks.
  *   <li>{@code Node} and its subclasses host the real actors with the keys of {@code FixtureRing};
- *       {@code Client} requests signatures.
+ *       {@code FixtureEngine} computes with its shares, and {@code Client} requests signatures.
  *   <li>{@code Nemesis} injects faults; {@code ByzantineCoordinator} and {@code ByzantineDevice}
  *       forge messages.
  *   <li>{@code PeopleSimulation} runs a ring of people on the same {@code Site}: {@code Approvers}
  *       decide, {@code Membership} changes the configuration, {@code ReplayingCoordinator} reuses
  *       old approvals, and {@code PeopleChecker} judges each result by a {@code Roster}.
  *   <li>{@code ReshareSimulation} plays a {@code ReshareScenario} with the shares in a {@code
- *       ShareFolder} for each device; {@code CrashPoints} kills a node at one persisted step, and
- *       {@code ReshareChecker} judges records and shares.
+ *       ShareFolder} for each device; {@code CrashPoints} kills a node at one persisted step,
+ *       {@code Restorer} puts back an older copy of a device, and {@code ReshareChecker} judges
+ *       records and shares.
  *   <li>{@code InvariantChecker} and the other checkers report violations to {@code Trace}.
  * </ul>
  */

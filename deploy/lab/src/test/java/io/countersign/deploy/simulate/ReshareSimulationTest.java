@@ -23,6 +23,17 @@ class ReshareSimulationTest {
   }
 
   @Test
+  void aDeviceRestoredAfterTheCommitGetsItsShareFromARefresh() {
+    Outcome outcome = ReshareSimulation.run(32, lines::add);
+
+    assertThat(outcome.broken()).isEmpty();
+    assertThat(lines)
+        .filteredOn(line -> line.contains("main is") || line.contains("from a backup"))
+        .map(line -> line.replaceAll(".* (in epoch \\d+|from a backup).*", "$1"))
+        .containsSubsequence("in epoch 1", "from a backup", "in epoch 2");
+  }
+
+  @Test
   void aRequestThatWaitsWhileTheThresholdChangesIsSigned() {
     Outcome outcome = ReshareSimulation.run(1, lines::add);
 

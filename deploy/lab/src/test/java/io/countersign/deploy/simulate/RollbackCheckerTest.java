@@ -2,6 +2,7 @@ package io.countersign.deploy.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.log.Rollback;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -57,6 +58,15 @@ class RollbackCheckerTest {
     checker.halts("amber");
 
     assertThat(trace.broken().orElseThrow()).contains("was not rolled back");
+  }
+
+  @Test
+  void aHaltAfterARestoreFromABackupBreaks() {
+    checker.restored("amber", 8);
+    checker.logged("amber", line(Restoration.RESTORED, ""));
+    checker.halts("amber");
+
+    assertThat(trace.broken().orElseThrow()).contains("restored from a backup");
   }
 
   @Test
