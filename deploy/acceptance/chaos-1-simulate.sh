@@ -1,14 +1,20 @@
 #!/usr/bin/env bash
 # Issue 7, item 1: whole rings on virtual time, each seed another; then protocol bugs are planted, and found within 1,000 seeds each.
-# SEEDS runs; FULL=1: 20,000 runs (about 40 minutes on two cores).
+# SEEDS runs of machines and of people, and RESHARES of resharing. FULL=1: 20,000 runs, 17,000 + 2,000 + 1,000.
 . "$(dirname "$0")/lib.sh"
-seeds=${SEEDS:-400}
 if [ "${FULL:-}" = 1 ]; then
-  seeds=${SEEDS:-20000}
+  machines=${SEEDS:-17000} people=${SEEDS:-2000} reshares=${RESHARES:-1000}
+else
+  machines=${SEEDS:-400} people=${SEEDS:-400} reshares=${RESHARES:-10}
 fi
+# simulate COUNT [OPTION]
+simulate() {
+  "$countersign" drill simulate --from "$seed" --seeds "$@" 2>"$work/talk" | sed 's/^/   | /' || fail "a seed broke: the command above shows it"
+}
 say "seed $seed"
-"$countersign" drill simulate --seeds "$seeds" --from "$seed" 2>"$work/talk" | sed 's/^/   | /' || fail "a seed broke: countersign drill simulate --from SEED --trace shows it"
-"$countersign" drill simulate --people --seeds "$seeds" --from "$seed" 2>"$work/talk" | sed 's/^/   | /' || fail "a seed with people broke"
+simulate "$machines"
+simulate "$people" --people
+simulate "$reshares" --reshare
 java -Xmx1500m \
   -Dplanted.folder=deploy/acceptance/planted-simulate \
   -cp "$(test_classpath)" io.countersign.deploy.planted.PlantedBugs "$root" "$@" >"$work/planted" 2>"$work/talk" || {

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Issue 7, item 3: devices and agents that lie. No wrong signature leaves, nobody honest is blamed, and requests are signed all the same.
-# VALUES wrong values in one process over the product's own cores (FULL=1: 100,000), then REQUESTS requests in a ring of processes.
+# VALUES wrong values in one process over the product's own cores (FULL=1: 1,000,000), then REQUESTS requests in a ring of processes.
 . "$(dirname "$0")/lib.sh"
 if [ "${FULL:-0}" = 1 ]; then
-  values=${VALUES:-100000} real=2000 requests=${REQUESTS:-60}
+  values=${VALUES:-1000000} real=2000 requests=${REQUESTS:-60}
 else
   values=${VALUES:-2000} real=50 requests=${REQUESTS:-10}
 fi
