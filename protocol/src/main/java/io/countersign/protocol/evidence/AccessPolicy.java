@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.countersign.protocol.evidence.internal.Index;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,15 +37,20 @@ public record AccessPolicy(
   /** The first version of configuration records that carries a policy and changes membership. */
   public static final int RECORD_VERSION = 3;
 
+  private static final Index<Person> PEOPLE = Index.by(Person::name);
+  private static final Index<Machine> MACHINES = Index.by(Machine::name);
+  private static final Index<Requester> REQUESTERS = Index.by(Requester::name);
+  private static final Index<Key> KEYS = Index.by(Key::name);
+
   /** The policy of a ring whose records have none. */
   public static final AccessPolicy NONE =
       new AccessPolicy(List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
   public AccessPolicy {
-    people = List.copyOf(people);
-    machines = List.copyOf(machines);
-    requesters = List.copyOf(requesters);
-    keys = List.copyOf(keys);
+    people = PEOPLE.copyOf(people);
+    machines = MACHINES.copyOf(machines);
+    requesters = REQUESTERS.copyOf(requesters);
+    keys = KEYS.copyOf(keys);
     manufacturers = List.copyOf(manufacturers);
     classes = List.copyOf(classes);
     limits = List.copyOf(limits);
@@ -207,20 +213,20 @@ public record AccessPolicy(
   }
 
   public Optional<Person> person(String name) {
-    return Named.find(people, Person::name, name);
+    return PEOPLE.first(people, name);
   }
 
   public Optional<Machine> machine(String name) {
-    return Named.find(machines, Machine::name, name);
+    return MACHINES.first(machines, name);
   }
 
   public Optional<Requester> requester(String name) {
-    return Named.find(requesters, Requester::name, name);
+    return REQUESTERS.first(requesters, name);
   }
 
   /** Returns a key's own entry. {@link Ring#settings} supplies the defaults. */
   public Optional<Key> key(String name) {
-    return Named.find(keys, Key::name, name);
+    return KEYS.first(keys, name);
   }
 
   /**

@@ -27,7 +27,7 @@ public record Configuration(RingRecord record, AccessPolicy policy) {
   public List<KeyRecord> keyRecords() {
     return record.keys().stream()
         .filter(entry -> !entry.deleted())
-        .map(entry -> KeySets.read(Jws.parse(entry.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS)))
+        .map(RingRecord.KeyEntry::metadata)
         .toList();
   }
 

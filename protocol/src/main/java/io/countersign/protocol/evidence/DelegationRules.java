@@ -29,10 +29,11 @@ final class DelegationRules {
         "the id of a revoked delegation must be 32 bytes in lower-case hex");
     for (Delegations.Service service : all.services()) {
       String node = Name.printable(service.node());
-      require(ring.hasRole(service.node(), Role.AGENTS), "'" + node + "' is not an agents' node");
+      require(
+          ring.hasRole(service.node(), Role.AGENTS), () -> "'" + node + "' is not an agents' node");
       require(
           ProposalRules.isAddress(service.address()),
-          "the held-key service of " + node + " needs an address HOST:PORT");
+          () -> "the held-key service of " + node + " needs an address HOST:PORT");
     }
     all.held().forEach(held -> checkHeld(ring, held));
     all.served().forEach(served -> checkServed(ring, served));
@@ -40,9 +41,12 @@ final class DelegationRules {
     ring.enrolments.forEach(
         (name, card) ->
             require(
-                all.nodesOf(name).stream().findFirst().orElse("").equals(card.enrolment().heldAt())
+                firstNode(all, name).equals(card.enrolment().heldAt())
                     && all.servedBy(name).orElse("").equals(card.enrolment().servedBy()),
-                "the record and the enrolment of " + name + " disagree on where the key is held"));
+                () ->
+                    "the record and the enrolment of "
+                        + name
+                        + " disagree on where the key is held"));
     all.roles().forEach(role -> checkRole(ring, role));
   }
 
@@ -59,46 +63,57 @@ final class DelegationRules {
       Optional<Ring.Agent> old = Optional.ofNullable(before.agents.get(name));
       require(
           old.isEmpty() || was.role(name).isPresent() == is.role(name).isPresent(),
-          name + " cannot become a role or stop being one: use another name");
+          () -> name + " cannot become a role or stop being one: use another name");
       boolean sameCard = old.filter(one -> one.serial().equals(agent.serial())).isPresent();
       List<String> known = sameCard ? was.nodesOf(name) : List.of();
       require(
           is.nodesOf(name).containsAll(known),
-          "a node that has held the key of " + name + " stays listed until the card is replaced");
+          () ->
+              "a node that has held the key of "
+                  + name
+                  + " stays listed until the card is replaced");
     }
     for (Delegations.Role role : is.roles()) {
       List<String> known = was.role(role.name()).map(Delegations.Role::holders).orElse(List.of());
       for (String holder : role.holders()) {
         require(
             known.contains(holder) || !isRevoked(next, holder),
-            holder + " is revoked, and cannot hold the role " + role.name());
+            () -> holder + " is revoked, and cannot hold the role " + role.name());
       }
     }
+  }
+
+  private static String firstNode(Delegations all, String name) {
+    List<String> nodes = all.nodesOf(name);
+    return nodes.isEmpty() ? "" : nodes.get(0);
   }
 
   private static void checkHeld(RingView ring, Delegations.Held held) {
     String name = Name.printable(held.name());
     require(
         ring.policy.person(held.name()).isPresent(),
-        "'" + name + "' is not a person or role, and so has no held key");
+        () -> "'" + name + "' is not a person or role, and so has no held key");
     require(
         !held.nodes().isEmpty() && held.nodes().size() <= MAX_NODES,
-        "the key of " + name + " must be held at 1 to " + MAX_NODES + " nodes");
+        () -> "the key of " + name + " must be held at 1 to " + MAX_NODES + " nodes");
     requireDistinct("node of " + name, held.nodes());
     for (String node : held.nodes()) {
       require(
           ring.policy.delegations().address(node).isPresent(),
-          "'" + Name.printable(node) + "' has no held-key service in the record");
+          () -> "'" + Name.printable(node) + "' has no held-key service in the record");
     }
   }
 
   private static void checkServed(RingView ring, Delegations.Served served) {
     require(
         ring.policy.person(served.name()).isPresent(),
-        "'" + Name.printable(served.name()) + "' is not a person, and so cannot use a web console");
+        () ->
+            "'"
+                + Name.printable(served.name())
+                + "' is not a person, and so cannot use a web console");
     require(
         ring.hasRole(served.node(), Role.AGENTS),
-        "'" + Name.printable(served.node()) + "' is not an agents' node");
+        () -> "'" + Name.printable(served.node()) + "' is not an agents' node");
   }
 
   /** A node can have kept any key that it held or served, so no such key outlasts it. */
@@ -106,8 +121,9 @@ final class DelegationRules {
     for (String node : ring.policy.delegations().trustedBy(name)) {
       require(
           !ring.revokes(node) || isRevoked(ring, name),
-          "a revoked node (%s) cannot hold the key of %s: revoke %s first, or give them a card that it does not hold"
-              .formatted(node, name, name));
+          () ->
+              "a revoked node (%s) cannot hold the key of %s: revoke %s first, or give them a card that it does not hold"
+                  .formatted(node, name, name));
     }
   }
 

@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import static io.countersign.protocol.evidence.AccessPolicy.put;
 
+import io.countersign.protocol.evidence.internal.Index;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,15 +22,19 @@ public record Delegations(
     List<String> revoked,
     List<Served> served) {
 
+  private static final Index<Held> HELD = Index.by(Held::name);
+  private static final Index<Role> ROLES = Index.by(Role::name);
+  private static final Index<Served> SERVED = Index.by(Served::name);
+
   public static final Delegations NONE =
       new Delegations(List.of(), List.of(), List.of(), List.of(), List.of());
 
   public Delegations {
-    held = List.copyOf(held);
-    roles = List.copyOf(roles);
+    held = HELD.copyOf(held);
+    roles = ROLES.copyOf(roles);
     services = List.copyOf(services);
     revoked = List.copyOf(revoked);
-    served = List.copyOf(served);
+    served = SERVED.copyOf(served);
   }
 
   /**
@@ -70,7 +75,7 @@ public record Delegations(
 
   /** Returns the node whose web console serves a person's key. */
   public Optional<String> servedBy(String name) {
-    return served.stream().filter(entry -> entry.name().equals(name)).map(Served::node).findFirst();
+    return SERVED.first(served, name).map(Served::node);
   }
 
   /** Returns the nodes that could misuse an approver's key, because they hold or serve it. */
@@ -80,15 +85,11 @@ public record Delegations(
 
   /** Returns the nodes that hold an approver's key; none for a card of their own. */
   public List<String> nodesOf(String name) {
-    return held.stream()
-        .filter(entry -> entry.name().equals(name))
-        .findFirst()
-        .map(Held::nodes)
-        .orElse(List.of());
+    return HELD.first(held, name).map(Held::nodes).orElse(List.of());
   }
 
   public Optional<Role> role(String name) {
-    return Named.find(roles, Role::name, name);
+    return ROLES.first(roles, name);
   }
 
   /** Returns the roles that a person holds. */

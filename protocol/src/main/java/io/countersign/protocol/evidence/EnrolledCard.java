@@ -8,9 +8,10 @@ import java.util.Map;
  * A verified enrolment in a record's policy.
  *
  * @param text its compact JWS
+ * @param serial of the card's signature key
  * @param agreement SubjectPublicKeyInfo of the card's agreement key
  */
-record EnrolledCard(String text, Enrolment enrolment, Octets agreement) {
+record EnrolledCard(String text, Enrolment enrolment, String serial, Octets agreement) {
 
   /**
    * Verifies the enrolments of a policy and returns them by approver.
@@ -36,6 +37,9 @@ record EnrolledCard(String text, Enrolment enrolment, Octets agreement) {
   private static EnrolledCard verified(String text) {
     Enrolment enrolment = Enrolment.verified(text);
     return new EnrolledCard(
-        text, enrolment, RecordKeys.agreement(enrolment.name(), enrolment.agreementKey()));
+        text,
+        enrolment,
+        Ring.serial(enrolment.publicKey()),
+        RecordKeys.agreement(enrolment.name(), enrolment.agreementKey()));
   }
 }

@@ -2,8 +2,8 @@ package io.countersign.protocol.evidence;
 
 import static io.countersign.protocol.evidence.RingSuccession.require;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The rules for parties and agents in records of version 1 and 2. They may be revoked, and get new
@@ -31,27 +31,30 @@ final class FixedMembershipRules {
   /** Returns true if a change leaves the policy, and all that these rules fix, as it is. */
   static boolean couldAllow(RingView before, Configuration content) {
     boolean sameSwa = hasSameSwa(before, content.record().keys());
+    RingRecord last = before.record;
+    RingRecord next = content.record();
     return content.policy().equals(before.policy)
-        && members(before, content.record(), sameSwa)
-            .equals(members(before, before.record, sameSwa));
+        && agree(
+            last.parties(),
+            next.parties(),
+            p -> List.of(p.name(), p.address(), p.identity(), p.agreement()))
+        && agree(last.agents(), next.agents(), agent -> fixed(before, agent, sameSwa));
   }
 
-  /** Returns all that records before version 3 cannot change about parties and agents. */
-  private static List<Object> members(RingView before, RingRecord record, boolean sameSwa) {
-    List<Object> fixed = new ArrayList<>();
-    record
-        .parties()
-        .forEach(p -> fixed.add(List.of(p.name(), p.address(), p.identity(), p.agreement())));
-    for (RingRecord.AgentEntry agent : record.agents()) {
-      fixed.add(List.of(agent.name(), agent.device(), agent.node(), agent.userKey()));
-      fixed.add(
-          agent.keys().stream()
-              .filter(
-                  key -> before.keys.containsKey(key) && (sameSwa || !key.equals(RingRecord.SWA)))
-              .sorted()
-              .toList());
-    }
-    return fixed;
+  private static <T> boolean agree(List<T> last, List<T> next, Function<T, List<?>> fixed) {
+    return last.size() == next.size()
+        && RecordDelta.Edits.between(last, next).set().stream()
+            .allMatch(edit -> fixed.apply(edit.entry()).equals(fixed.apply(last.get(edit.at()))));
+  }
+
+  /** Returns all that records before version 3 cannot change about an agent. */
+  private static List<?> fixed(RingView before, RingRecord.AgentEntry agent, boolean sameSwa) {
+    List<String> rights =
+        agent.keys().stream()
+            .filter(key -> before.keys.containsKey(key) && (sameSwa || !key.equals(RingRecord.SWA)))
+            .sorted()
+            .toList();
+    return List.of(agent.name(), agent.device(), agent.node(), agent.userKey(), rights);
   }
 
   private static boolean hasSameSwa(RingView before, List<RingRecord.KeyEntry> next) {

@@ -15,9 +15,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -31,9 +35,16 @@ final class KeySets {
    */
   static final int MOST = 64;
 
+  /** Metadata up to this length is cached, because the rules read it for every record. */
+  private static final int USUAL_METADATA = 8 * 1024;
+
+  private static final Memo<String, KeyRecord> METADATA = new Memo<>(256, KeySets::parseMetadata);
+
   private final Map<String, Party> parties;
   private final Collection<Agent> agents;
   private final Map<String, KeySet> keys = new LinkedHashMap<>();
+
+  private final Map<BigInteger, KeySet> byModulus = new HashMap<>();
 
   private KeySets(Map<String, Party> parties, Collection<Agent> agents) {
     this.parties = parties;
@@ -63,7 +74,7 @@ final class KeySets {
           (octets, signature) -> RecordKeys.verifyRs256(swaKey, octets, signature),
           "key-record:signature");
     }
-    return sets.checked();
+    return sets.checked(agent -> true);
   }
 
   /**
@@ -72,17 +83,24 @@ final class KeySets {
    * needs the key's own signature, and a later epoch a pending order and its acknowledgements.
    *
    * @param before the preceding record; {@link RingSuccession} defines what may change
+   * @param changed the names of agents with a new or changed registration
    * @throws EvidenceException as {@link #first}, and {@code key-record:held}
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed as {@link #first}
    */
   static Map<String, KeySet> next(
-      RingView before, RingRecord next, Map<String, Party> parties, Collection<Agent> agents) {
+      RingView before,
+      RingRecord next,
+      Map<String, Party> parties,
+      Collection<Agent> agents,
+      Set<String> changed) {
     KeySets sets = new KeySets(parties, agents);
     List<RingRecord.KeyEntry> entries = next.keys();
     List<KeySet> known = List.copyOf(before.keys.values());
+    boolean allStay = entries.size() >= known.size();
     for (int i = 0; i < entries.size(); i++) {
       RingRecord.KeyEntry entry = entries.get(i);
       boolean stays = i < known.size() && entry.isSame(before.record.keys().get(i));
+      allStay &= stays || i >= known.size();
       if (stays) {
         sets.put(known.get(i).as(entry.deleted()));
       } else if (i < known.size() && KeyEpochs.isLater(before.record.keys().get(i), entry)) {
@@ -98,7 +116,7 @@ final class KeySets {
         sets.requireNew(before);
       }
     }
-    return sets.checked();
+    return sets.checked(allStay ? changed::contains : agent -> true);
   }
 
   private void addReshared(Ring before, String name, RingRecord next, RingRecord.KeyEntry entry) {
@@ -150,18 +168,23 @@ final class KeySets {
     }
   }
 
-  private Map<String, KeySet> checked() {
+  /**
+   * @param unchecked selects the agents whose rights were not checked against these keys before
+   */
+  private Map<String, KeySet> checked(Predicate<String> unchecked) {
     check(swa().record().purpose().equals("admin"), "the swa key's purpose must be admin");
-    agents.forEach(this::checkRights);
-    for (Party party : parties.values()) {
-      long held =
-          keys.values().stream()
-              .filter(key -> !key.deleted() && key.indexOf(party.name()).isPresent())
-              .count();
-      check(
-          held <= MOST,
-          "%s would have shares of %d keys, at most %d".formatted(party.name(), held, MOST));
+    agents.stream().filter(agent -> unchecked.test(agent.name())).forEach(this::checkRights);
+    Map<String, Integer> shares = new LinkedHashMap<>();
+    for (KeySet key : keys.values()) {
+      if (!key.deleted()) {
+        key.record().devices().forEach(device -> shares.merge(device.name(), 1, Integer::sum));
+      }
     }
+    shares.forEach(
+        (device, held) ->
+            check(
+                held <= MOST,
+                () -> "%s would have shares of %d keys, at most %d".formatted(device, held, MOST)));
     return keys;
   }
 
@@ -226,6 +249,14 @@ final class KeySets {
     return Jws.parse(entry.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS);
   }
 
+  static KeyRecord metadata(String text) {
+    return text.length() <= USUAL_METADATA ? METADATA.of(text) : parseMetadata(text);
+  }
+
+  private static KeyRecord parseMetadata(String text) {
+    return read(Jws.parse(text, KeyRecord.TYPE, KeyRecord.MAX_CHARS));
+  }
+
   static KeyRecord read(Jws jws) {
     return Json.read("key-record", jws.payload().toByteArray(), KeyRecord.class);
   }
@@ -240,11 +271,11 @@ final class KeySets {
   }
 
   private void put(KeySet set) {
-    for (KeySet other : keys.values()) {
+    KeySet other = byModulus.put(set.modulus(), set);
+    if (other != null) {
       // With two sharings of one RSA key, the lower threshold would govern both.
-      check(
-          !other.modulus().equals(set.modulus()),
-          "keys " + other.name() + " and " + set.name() + " have the same modulus");
+      throw new EvidenceException(
+          "ring-record", "keys " + other.name() + " and " + set.name() + " have the same modulus");
     }
     check(keys.put(set.name(), set) == null, "key " + set.name() + " is listed twice");
   }
@@ -305,14 +336,21 @@ final class KeySets {
       KeySet key = keys.get(name);
       check(
           key != null && key.indexOf(agent.device()).isPresent(),
-          "agent %s may approve for '%s', of which %s has no share"
-              .formatted(agent.name(), Name.printable(name), agent.device()));
+          () ->
+              "agent %s may approve for '%s', of which %s has no share"
+                  .formatted(agent.name(), Name.printable(name), agent.device()));
     }
   }
 
   private static void check(boolean holds, String detail) {
     if (!holds) {
       throw new EvidenceException("ring-record", detail);
+    }
+  }
+
+  private static void check(boolean holds, Supplier<String> detail) {
+    if (!holds) {
+      check(false, detail.get());
     }
   }
 }

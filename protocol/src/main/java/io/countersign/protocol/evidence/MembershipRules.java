@@ -19,7 +19,7 @@ final class MembershipRules {
     first.agents.keySet().forEach(name -> checkNewName(name, first));
     first.agents.keySet().forEach(name -> requireEntry(name, first));
     Map<Octets, String> owners = first.past.keyOwners();
-    RingPast.heldKeys(first).forEach(held -> requireOwn(held, owners));
+    RingPast.heldKeys(first, first.changed).forEach(held -> requireOwn(held, owners));
   }
 
   /** Compares the entries of both records. It is cheap, so it runs before they are parsed. */
@@ -29,14 +29,16 @@ final class MembershipRules {
             && next.agents().size() >= last.agents().size(),
         "it removes parties or agents; revoke them instead");
     for (int i = 0; i < next.parties().size(); i++) {
-      if (i < last.parties().size()) {
-        checkParty(last.parties().get(i), next.parties().get(i));
-      } else {
+      if (i >= last.parties().size()) {
         checkNewParty(next.parties().get(i), last);
+      } else if (!last.parties().get(i).equals(next.parties().get(i))) {
+        checkParty(last.parties().get(i), next.parties().get(i));
       }
     }
     for (int i = 0; i < last.agents().size(); i++) {
-      checkAgent(last.agents().get(i), next.agents().get(i));
+      if (!last.agents().get(i).equals(next.agents().get(i))) {
+        checkAgent(last.agents().get(i), next.agents().get(i));
+      }
     }
   }
 
@@ -115,20 +117,23 @@ final class MembershipRules {
     }
     if (was == null || !was.userKey().getModulus().equals(agent.userKey().getModulus())) {
       requireEntry(name, next);
-      require(next.enrolments.containsKey(name), "the new card of " + name + " has no enrolment");
       require(
-          !next.revokes(agent), "the new card of " + name + " is revoked, or on a revoked node");
+          next.enrolments.containsKey(name), () -> "the new card of " + name + " has no enrolment");
+      require(
+          !next.revokes(agent),
+          () -> "the new card of " + name + " is revoked, or on a revoked node");
       return;
     }
     require(
         was.node().equals(agent.node()) && was.serial().equals(agent.serial()),
-        name + " needs a new card to become a person or a machine, or to move to another node");
+        () ->
+            name + " needs a new card to become a person or a machine, or to move to another node");
     require(
         before.policy.machine(name).isEmpty() || next.policy.machine(name).isPresent(),
-        "it drops the rules of " + name + ", which would let it approve everything");
+        () -> "it drops the rules of " + name + ", which would let it approve everything");
     require(
         !before.enrolments.containsKey(name) || next.enrolments.containsKey(name),
-        "it drops the enrolment of " + name);
+        () -> "it drops the enrolment of " + name);
   }
 
   private static void checkNewName(Ring.Party party, RingView ring) {
@@ -154,8 +159,8 @@ final class MembershipRules {
 
   /** Requires that each newly listed key is new to the ring, and has one owner. */
   private static void checkKeys(RingView before, RingView next) {
-    Set<RingPast.Held> kept = Set.copyOf(RingPast.heldKeys(before));
-    for (RingPast.Held held : RingPast.heldKeys(next)) {
+    Set<RingPast.Held> kept = Set.copyOf(RingPast.heldKeys(before, next.changed));
+    for (RingPast.Held held : RingPast.heldKeys(next, next.changed)) {
       if (!kept.contains(held)) {
         requireOwn(held, next.past.keyOwners());
         require(

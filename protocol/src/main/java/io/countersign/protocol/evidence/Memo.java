@@ -26,6 +26,12 @@ final class Memo<A, R> {
     this.capacity = capacity;
   }
 
+  void clear() {
+    synchronized (known) {
+      known.clear();
+    }
+  }
+
   R of(A argument) {
     synchronized (known) {
       R result = known.get(argument);

@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.AffectedKeys;
 import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -73,7 +74,7 @@ public final class OwnerConsent {
       return List.of(); // A commit does only what its order says, and that had the consent.
     }
     List<OwnerConsent> needed = new ArrayList<>();
-    for (KeyRecord record : next.keyRecords()) {
+    for (KeyRecord record : AffectedKeys.of(before.configuration(), next)) {
       Ring.KeySet key = before.keys.get(record.name());
       if (key != null && before.settings(key.name()).ownerConsent()) {
         List<String> reasons = Widening.of(before, next, key.record());

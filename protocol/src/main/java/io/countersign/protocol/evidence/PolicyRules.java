@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.PolicyForm;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -23,7 +24,7 @@ final class PolicyRules {
             .collect(Collectors.toMap(Ring.KeySet::name, key -> key.record().purposes().names()));
     List<String> ofLimits = LimitTerms.problems(ring.policy, purposes);
     require(ofLimits.isEmpty(), String.join("; ", ofLimits));
-    ring.enrolments.forEach((name, card) -> enrolment(ring, name, card.enrolment()));
+    ring.enrolments.forEach((name, card) -> enrolment(ring, name, card));
   }
 
   private static PolicyForm.Scope scope(RingView ring) {
@@ -41,18 +42,25 @@ final class PolicyRules {
                     key -> key.record().devices().stream().map(KeyRecord.Device::name).toList())));
   }
 
-  private static void enrolment(RingView ring, String name, Enrolment card) {
+  private static void enrolment(RingView ring, String name, EnrolledCard card) {
+    String enrolled = card.enrolment().name();
     require(
-        card.name().equals(name), "the enrolment given for " + name + " is that of " + card.name());
+        enrolled.equals(name), () -> "the enrolment given for " + name + " is that of " + enrolled);
     Ring.Agent agent = ring.agents.get(name);
     require(
-        agent != null && Ring.serial(card.publicKey()).equals(agent.serial()),
-        "the enrolment of " + name + " is for another card than the one registered");
+        agent != null && card.serial().equals(agent.serial()),
+        () -> "the enrolment of " + name + " is for another card than the one registered");
   }
 
   private static void require(boolean holds, String detail) {
     if (!holds) {
       throw new EvidenceException("ring-record", detail);
+    }
+  }
+
+  private static void require(boolean holds, Supplier<String> detail) {
+    if (!holds) {
+      require(false, detail.get());
     }
   }
 }

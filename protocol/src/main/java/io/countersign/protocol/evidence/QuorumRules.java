@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import static io.countersign.protocol.evidence.RingSuccession.require;
 
+import io.countersign.protocol.evidence.internal.AffectedKeys;
 import io.countersign.protocol.evidence.internal.Roster;
 import java.util.List;
 
@@ -28,7 +29,8 @@ final class QuorumRules {
   static void check(RingView before, RingView next) {
     Configuration content = next.configuration();
     if (!FixedMembershipRules.couldAllow(before, content)) {
-      content.keyRecords().forEach(key -> checkKey(before, next, key));
+      content.keyRecords().forEach(key -> checkUnwrapKey(next, key));
+      AffectedKeys.of(before.configuration(), content).forEach(key -> checkKey(before, next, key));
     }
     content.policy().classes().stream()
         .filter(managed -> !before.policy.classes().contains(managed))
@@ -51,6 +53,15 @@ final class QuorumRules {
         .formatted(key);
   }
 
+  private static void checkUnwrapKey(RingView next, KeyRecord key) {
+    require(
+        !key.unwraps() || !next.settings(key.name()).ownerConsent(),
+        () ->
+            "key "
+                + key.name()
+                + " never signs, so it cannot give owner consent: leave that setting off");
+  }
+
   private static void checkKey(RingView before, RingView next, KeyRecord key) {
     String name = key.name();
     Configuration was = before.configuration();
@@ -67,9 +78,7 @@ final class QuorumRules {
         requireQuorum(is, key, device, able);
       }
     }
-    require(
-        !key.unwraps() || !next.settings(name).ownerConsent(),
-        "key " + name + " never signs, so it cannot give owner consent: leave that setting off");
+
     boolean wasUnable = before.settings(name).ownerConsent() && !last.canConsent(key);
     require(
         isNew || wasUnable || !next.settings(name).ownerConsent() || roster.canConsent(key),
@@ -82,8 +91,9 @@ final class QuorumRules {
     int need = content.quorum(key, device);
     require(
         left >= need,
-        "it leaves %s without its quorum for key %s: %d may approve and %d must; add approvers first"
-            .formatted(device, key.name(), left, need));
+        () ->
+            "it leaves %s without its quorum for key %s: %d may approve and %d must; add approvers first"
+                .formatted(device, key.name(), left, need));
   }
 
   private static void requireManagers(Configuration content, AccessPolicy.LocalClass managed) {

@@ -44,6 +44,9 @@ record RecordDelta(
 
     List<T> applyTo(List<T> before) {
       require(size >= 0, "a list has " + size + " entries");
+      if (set.isEmpty() && size == before.size()) {
+        return before;
+      }
       List<T> after = new ArrayList<>(before.subList(0, Math.min(size, before.size())));
       int last = -1;
       for (Edit<T> edit : set) {
@@ -82,7 +85,7 @@ record RecordDelta(
    * @throws EvidenceException {@code ring-record} if a position does not exist
    */
   RingRecord applyTo(RingRecord before, RingRecord frame) {
-    List<KeyEntry> entries = keys.applyTo(before.keys());
+    List<KeyEntry> entries = new ArrayList<>(keys.applyTo(before.keys()));
     for (int at = 0; at < entries.size(); at++) {
       if (entries.get(at).families().isEmpty()) {
         entries.set(at, with(entries.get(at), familiesAt(before, at)));

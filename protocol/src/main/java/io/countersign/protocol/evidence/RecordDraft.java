@@ -52,7 +52,7 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
         Math.max(
             RingSuccession.versionFor(
                 view, new Configuration(following(ring, wanted), content.policy())),
-            RingView.keyFormatVersion(wanted));
+            RingView.keyFormatVersion(wanted.keys()));
     if (Math.max(earliest, needed) == RingRecord.VERSION) {
       Jws.Unsigned whole = RingChange.unsigned(ring, following(ring, wanted));
       if (whole.input().length() <= maxBytes) {

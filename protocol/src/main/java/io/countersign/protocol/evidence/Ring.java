@@ -270,6 +270,7 @@ public final class Ring {
       return;
     }
     RingSuccession.checkFollows(view, next.view.record);
+    view.succeededBy(next.view);
     view = next.view;
   }
 
@@ -452,12 +453,13 @@ public final class Ring {
 
   /** Returns an agent's registrations, one for each device. Only a person can have several. */
   public List<Agent> registrations(String name) {
-    return view.registrations.stream().filter(agent -> agent.name().equals(name)).toList();
+    return List.copyOf(view.registrationsByName.getOrDefault(name, List.of()));
   }
 
   /** Returns an agent's registration at one device. */
   public Optional<Agent> agent(String name, String device) {
-    return Named.find(agentsOf(device), Agent::name, name);
+    return Named.find(
+        view.registrationsByName.getOrDefault(name, List.of()), Agent::device, device);
   }
 
   /**

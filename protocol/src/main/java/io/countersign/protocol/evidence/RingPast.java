@@ -36,16 +36,16 @@ record RingPast(
   /** Returns the past up to and including a record. */
   static RingPast of(Optional<RingView> before, RingView now) {
     List<Ring.Party> former = new ArrayList<>();
-    Map<Octets, String> owners = new HashMap<>();
+
     Set<String> apart = new HashSet<>();
     before.ifPresent(
         last -> {
           former.addAll(last.past.formerParties());
           last.parties.values().stream().filter(was -> hasMoved(was, now)).forEach(former::add);
-          owners.putAll(last.past.keyOwners());
+
           apart.addAll(last.past.setApart());
         });
-    heldKeys(now).forEach(held -> owners.putIfAbsent(held.key(), held.name()));
+
     for (Ring.KeySet set : now.keys.values()) {
       String key = set.name();
       boolean isNew = before.filter(last -> last.keys.containsKey(key)).isEmpty();
@@ -56,16 +56,11 @@ record RingPast(
         apart.add(key);
       }
     }
-    // Most records change none of this, and the views of a long history then share one map.
-    Map<Octets, String> shared =
-        before
-            .map(last -> last.past.keyOwners())
-            .filter(known -> known.size() == owners.size())
-            .orElse(owners);
+
     RingPast past =
         new RingPast(
             former,
-            shared,
+            keyOwners(before, now),
             apart,
             keysAdded(before, now),
             before.map(last -> last.past.keysReshared()).orElse(Map.of()),
@@ -77,6 +72,18 @@ record RingPast(
       }
     }
     return past;
+  }
+
+  /** Most records list no new key, and the views of a long history then share one map. */
+  private static Map<Octets, String> keyOwners(Optional<RingView> before, RingView now) {
+    Map<Octets, String> known = before.map(last -> last.past.keyOwners()).orElse(Map.of());
+    List<Held> listed = heldKeys(now, now.changed);
+    if (listed.stream().allMatch(held -> known.containsKey(held.key()))) {
+      return known;
+    }
+    Map<Octets, String> owners = new HashMap<>(known);
+    listed.forEach(held -> owners.putIfAbsent(held.key(), held.name()));
+    return owners;
   }
 
   private RingPast ending(Ring.KeySet epoch, long at) {
@@ -100,17 +107,24 @@ record RingPast(
    */
   record Held(String name, Octets key) {}
 
-  /** Returns the signature and agreement keys of all parties and cards of a record. */
-  static List<Held> heldKeys(RingView view) {
+  /** Returns the signature and agreement keys that a record lists under some names. */
+  static List<Held> heldKeys(RingView view, Set<String> names) {
     List<Held> held = new ArrayList<>();
-    for (Ring.Party party : view.parties.values()) {
-      held.add(new Held(party.name(), Octets.of(party.identity().spki())));
-      held.add(new Held(party.name(), party.agreement()));
+    for (String name : names) {
+      Ring.Party party = view.parties.get(name);
+      if (party != null) {
+        held.add(new Held(name, Octets.of(party.identity().spki())));
+        held.add(new Held(name, party.agreement()));
+      }
+      Ring.Agent agent = view.agents.get(name);
+      if (agent != null) {
+        held.add(new Held(name, Octets.of(agent.userKey().getModulus().toByteArray())));
+      }
+      EnrolledCard card = view.enrolments.get(name);
+      if (card != null) {
+        held.add(new Held(name, card.agreement()));
+      }
     }
-    view.agents.forEach(
-        (name, agent) ->
-            held.add(new Held(name, Octets.of(agent.userKey().getModulus().toByteArray()))));
-    view.enrolments.forEach((name, card) -> held.add(new Held(name, card.agreement())));
     return held;
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.Index;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +35,8 @@ public record RingRecord(
   public static final String TYPE = "countersign-ring+jws";
   public static final int VERSION = 1;
   public static final String SWA = "swa";
+
+  private static final Index<AgentEntry> BY_KEY = Index.byEach(AgentEntry::keys);
 
   /** The value of {@code previous} in record 0. */
   public static final String NO_PREVIOUS = "0".repeat(64);
@@ -71,6 +74,11 @@ public record RingRecord(
     PartyEntry renewed(String newTls, String newFormer) {
       return new PartyEntry(name, role, address, identity, agreement, newTls, newFormer, revoked);
     }
+  }
+
+  /** Returns the registrations with the right for a key, revoked or not. */
+  public List<AgentEntry> agentsFor(String key) {
+    return BY_KEY.all(agents, key);
   }
 
   /** Returns the card expiry of each unrevoked agent, in epoch seconds. */
@@ -145,6 +153,11 @@ public record RingRecord(
       this(record, families, List.of(), false);
     }
 
+    /** Returns the key's metadata, without verifying its signature. */
+    public KeyRecord metadata() {
+      return KeySets.metadata(record);
+    }
+
     /** Returns a deleted copy. */
     KeyEntry deletedNow() {
       return new KeyEntry(record, families, holders, true);
@@ -165,7 +178,7 @@ public record RingRecord(
     }
     Name.require("ring", ring);
     parties = List.copyOf(parties);
-    agents = List.copyOf(agents);
+    agents = BY_KEY.copyOf(agents);
     keys = List.copyOf(keys);
     guards = List.copyOf(guards);
   }

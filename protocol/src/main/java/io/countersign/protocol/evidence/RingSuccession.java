@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The rules for what a configuration record may change (I3).
@@ -225,6 +226,13 @@ final class RingSuccession {
   static void require(boolean holds, String detail) {
     if (!holds) {
       throw new EvidenceException("ring-record:change", detail);
+    }
+  }
+
+  /** For a check of every entry, where building each message would cost more than the check. */
+  static void require(boolean holds, Supplier<String> detail) {
+    if (!holds) {
+      require(false, detail.get());
     }
   }
 }

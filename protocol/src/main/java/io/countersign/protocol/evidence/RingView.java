@@ -4,15 +4,21 @@ import static java.util.stream.Collectors.groupingBy;
 
 import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** An immutable, validated and indexed {@link RingRecord}: the state behind a {@link Ring}. */
 final class RingView {
@@ -34,6 +40,7 @@ final class RingView {
   /** One entry for each agent and device, in record order. */
   final List<Ring.Agent> registrations = new ArrayList<>();
 
+  final Map<String, List<Ring.Agent>> registrationsByName = new HashMap<>();
   final Map<String, List<Ring.Agent>> agentsByDevice;
 
   /** The keys by name, in record order. */
@@ -52,6 +59,9 @@ final class RingView {
   /** The verified enrolments of the policy, by approver. */
   final Map<String, EnrolledCard> enrolments;
 
+  /** The parties and approvers with an entry or enrolment that the record before did not have. */
+  final Set<String> changed = new LinkedHashSet<>();
+
   final RingPast past;
 
   /** See {@link #settled()}. */
@@ -63,6 +73,11 @@ final class RingView {
    */
   private final Memo<Octets, RingView> successors = new Memo<>(2, this::resolve);
 
+  /**
+   * The successor that took effect. It is weak, or one old snapshot would retain all later ones.
+   */
+  private volatile WeakReference<RingView> applied = new WeakReference<>(null);
+
   private RingView(
       Configuration content,
       Octets hash,
@@ -73,28 +88,33 @@ final class RingView {
     this.policy = content.policy();
     this.hash = hash;
     this.pending = pending;
-    this.hashes =
-        Stream.concat(before.stream().flatMap(last -> last.hashes.stream()), Stream.of(hash))
-            .toList();
-    // Reuse unchanged entries, because parsing certificates and keys is slow.
-    record.parties().forEach(entry -> addParty(entry, before.flatMap(last -> last.same(entry))));
+    List<Octets> chain = new ArrayList<>(before.map(last -> last.hashes).orElse(List.of()));
+    chain.add(hash);
+    this.hashes = Collections.unmodifiableList(chain);
+    addParties(before.orElse(null));
     parties.values().stream()
         .filter(p -> p.role() == Role.MESSAGE_SERVER)
         .forEach(this::checkMessageServer);
-    record.agents().forEach(entry -> addAgent(entry, before.flatMap(last -> last.same(entry))));
+    addAgents(before.orElse(null));
     this.agentsByDevice =
         Map.copyOf(registrations.stream().collect(groupingBy(Ring.Agent::device)));
     this.guards = GuardRules.read(record.guards(), parties);
     this.keys =
         before
-            .map(last -> KeySets.next(last, record, parties, registrations))
+            .map(last -> KeySets.next(last, record, parties, registrations, changed))
             .orElseGet(() -> KeySets.first(record.keys(), parties, registrations));
     this.replaced = before.map(last -> replaced(last, swa())).orElse(List.of());
     this.formatVersion =
         Math.max(
-            Math.max(version, keyFormatVersion(record)),
+            Math.max(version, keyFormatVersion(newKeys(before))),
             before.map(last -> last.formatVersion).orElse(version));
     this.enrolments = EnrolledCard.of(policy, before.map(last -> last.enrolments).orElse(Map.of()));
+    enrolments.forEach(
+        (name, card) -> {
+          if (before.isEmpty() || !card.equals(before.get().enrolments.get(name))) {
+            changed.add(name);
+          }
+        });
     this.settled = pending.parts() == 0 ? record.sequence() : before.orElseThrow().settled;
     this.past = RingPast.of(before, this);
   }
@@ -104,9 +124,16 @@ final class RingView {
     return settled;
   }
 
-  /** Returns the highest format version among the key metadata in a record. */
-  static int keyFormatVersion(RingRecord record) {
-    return record.keys().stream()
+  private List<RingRecord.KeyEntry> newKeys(Optional<RingView> before) {
+    List<RingRecord.KeyEntry> known = before.map(last -> last.record.keys()).orElse(List.of());
+    return RecordDelta.Edits.between(known, record.keys()).set().stream()
+        .map(RecordDelta.Edit::entry)
+        .toList();
+  }
+
+  /** Returns the highest format version among the metadata of some keys. */
+  static int keyFormatVersion(List<RingRecord.KeyEntry> keys) {
+    return keys.stream()
         .map(key -> Jws.parse(key.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS))
         .mapToInt(jws -> Json.version("key-record", jws.payload().toByteArray(), Versions.RECORDS))
         .max()
@@ -181,7 +208,16 @@ final class RingView {
 
   /** Like {@link #next(String)}, without checking the signature. */
   RingView nextUnsigned(Jws jws) {
-    return successors.of(jws.payload());
+    RingView known = applied.get();
+    return known != null && known.hash.equals(jws.payloadSha256())
+        ? known
+        : successors.of(jws.payload());
+  }
+
+  /** Notes which successor took effect, and lets go of all of them. */
+  void succeededBy(RingView next) {
+    applied = new WeakReference<>(next);
+    successors.clear();
   }
 
   private RingView resolve(Octets payload) {
@@ -312,17 +348,40 @@ final class RingView {
     return party != null && party.role() == role;
   }
 
-  /** Returns the already parsed party, if this record has an identical entry. */
-  private Optional<Ring.Party> same(RingRecord.PartyEntry entry) {
-    return record.parties().contains(entry)
-        ? Optional.ofNullable(parties.get(entry.name()))
-        : Optional.empty();
+  /** Reuses unchanged entries, because parsing certificates and keys is slow. */
+  private void addParties(@Nullable RingView last) {
+    Map<String, Ring.Party> bySerial = new HashMap<>();
+    for (int at = 0; at < record.parties().size(); at++) {
+      RingRecord.PartyEntry entry = record.parties().get(at);
+      Ring.Party party =
+          last != null && has(last.record.parties(), at, entry)
+              ? last.parties.get(entry.name())
+              : null;
+      if (party == null) {
+        party = read(entry);
+        changed.add(entry.name());
+      }
+      addParty(entry, party, bySerial.put(party.serial(), party));
+    }
   }
 
-  private Optional<Ring.Agent> same(RingRecord.AgentEntry entry) {
-    return record.agents().contains(entry)
-        ? Optional.of(registrations.get(record.agents().indexOf(entry)))
-        : Optional.empty();
+  private void addAgents(@Nullable RingView last) {
+    Map<String, Ring.Agent> bySerial = new HashMap<>();
+    for (int at = 0; at < record.agents().size(); at++) {
+      RingRecord.AgentEntry entry = record.agents().get(at);
+      Ring.Agent agent;
+      if (last != null && has(last.record.agents(), at, entry)) {
+        agent = last.registrations.get(at);
+      } else {
+        agent = read(entry);
+        changed.add(entry.name());
+      }
+      addAgent(agent, bySerial.putIfAbsent(agent.serial(), agent));
+    }
+  }
+
+  private static <T> boolean has(List<T> entries, int at, T entry) {
+    return at < entries.size() && entries.get(at).equals(entry);
   }
 
   private static Ring.Party read(RingRecord.PartyEntry entry) {
@@ -354,21 +413,24 @@ final class RingView {
         Set.copyOf(entry.keys()));
   }
 
-  private void addParty(RingRecord.PartyEntry entry, Optional<Ring.Party> known) {
-    Ring.Party party = known.orElseGet(() -> read(entry));
-    for (Ring.Party other : parties.values()) {
-      check(
-          !other.serial().equals(party.serial()),
-          other.name() + " and " + party.name() + " have the same identity key");
+  /**
+   * @param twin an earlier party with the same identity key
+   */
+  private void addParty(RingRecord.PartyEntry entry, Ring.Party party, Ring.@Nullable Party twin) {
+    if (twin != null) {
+      throw new EvidenceException(
+          "ring-record", twin.name() + " and " + party.name() + " have the same identity key");
     }
-    check(parties.put(party.name(), party) == null, "party " + party.name() + " is listed twice");
+    check(
+        parties.put(party.name(), party) == null,
+        () -> "party " + party.name() + " is listed twice");
     check(
         byTls.put(Octets.ofHex(entry.tls()), party) == null,
-        "the TLS certificate of " + party.name() + " is listed twice");
+        () -> "the TLS certificate of " + party.name() + " is listed twice");
     if (!entry.formerTls().isEmpty()) {
       check(
           byTls.put(Octets.ofHex(entry.formerTls()), party) == null,
-          "the former TLS certificate of " + party.name() + " is listed twice");
+          () -> "the former TLS certificate of " + party.name() + " is listed twice");
     }
   }
 
@@ -385,38 +447,51 @@ final class RingView {
     }
   }
 
-  private void addAgent(RingRecord.AgentEntry entry, Optional<Ring.Agent> known) {
-    Ring.Agent agent = known.orElseGet(() -> read(entry));
-    boolean isPerson = policy.kind(entry.name()) == AgentKind.PERSON;
+  /**
+   * @param twin the first registration with the same card, if there is an earlier one
+   */
+  private void addAgent(Ring.Agent agent, Ring.@Nullable Agent twin) {
+    boolean isPerson = policy.kind(agent.name()) == AgentKind.PERSON;
     check(
-        hasRole(entry.device(), Role.DEVICE),
-        "agent "
-            + entry.name()
-            + " is registered at '"
-            + Name.printable(entry.device())
-            + "', which is not a device");
+        hasRole(agent.device(), Role.DEVICE),
+        () ->
+            "agent "
+                + agent.name()
+                + " is registered at '"
+                + Name.printable(agent.device())
+                + "', which is not a device");
     check(
-        isPerson ? entry.node().isEmpty() : hasRole(entry.node(), Role.AGENTS),
-        "agent "
-            + entry.name()
-            + " has their card at '"
-            + Name.printable(entry.node())
-            + "', which is not an agents' node");
-    for (Ring.Agent other : registrations) {
-      if (isPerson && other.name().equals(agent.name())) {
+        isPerson ? agent.node().isEmpty() : hasRole(agent.node(), Role.AGENTS),
+        () ->
+            "agent "
+                + agent.name()
+                + " has their card at '"
+                + Name.printable(agent.node())
+                + "', which is not an agents' node");
+    if (twin != null && !twin.name().equals(agent.name())) {
+      throw new EvidenceException(
+          "ring-record", twin.name() + " and " + agent.name() + " have the same card");
+    }
+    List<Ring.Agent> own =
+        registrationsByName.computeIfAbsent(agent.name(), unused -> new ArrayList<>(1));
+    for (Ring.Agent other : own) {
+      if (isPerson) {
         check(
             !other.device().equals(agent.device())
                 && other.serial().equals(agent.serial())
                 && other.notAfter() == agent.notAfter()
                 && other.revoked() == agent.revoked(),
-            agent.name() + " must have one entry for each device, with one card, expiry and state");
+            () ->
+                agent.name()
+                    + " must have one entry for each device, with one card, expiry and state");
       } else {
         check(
             !other.serial().equals(agent.serial()),
-            other.name() + " and " + entry.name() + " have the same card");
-        check(!other.name().equals(agent.name()), "agent " + agent.name() + " is listed twice");
+            () -> other.name() + " and " + agent.name() + " have the same card");
+        throw new EvidenceException("ring-record", "agent " + agent.name() + " is listed twice");
       }
     }
+    own.add(agent);
     registrations.add(agent);
     agents.putIfAbsent(agent.name(), agent);
   }
@@ -444,5 +519,11 @@ final class RingView {
 
   int quorum(Ring.KeySet key, String device) {
     return configuration().quorum(key.record(), device);
+  }
+
+  private static void check(boolean holds, Supplier<String> detail) {
+    if (!holds) {
+      check(false, detail.get());
+    }
   }
 }

@@ -33,7 +33,7 @@ public final class CustodyEffects {
       Configuration before, Custody.Reshare order, RingRecord.KeyEntry entry) {
     RingRecord last = before.record();
     List<RingRecord.KeyEntry> keys = new ArrayList<>(last.keys());
-    keys.replaceAll(old -> nameOf(old).equals(order.key()) ? entry : old);
+    keys.replaceAll(old -> old.metadata().name().equals(order.key()) ? entry : old);
     List<RingRecord.AgentEntry> agents =
         last.agents().stream().map(agent -> entitled(agent, order)).toList();
     AccessPolicy policy = before.policy().custody(custody -> custody.withoutReshare(order.key()));
@@ -158,9 +158,12 @@ public final class CustodyEffects {
   public static List<RingRecord.AgentEntry> approvers(Configuration content, String key) {
     RingRecord record = content.record();
     Optional<Custody.Reshare> order = content.policy().custody().reshare(key);
+    if (order.isEmpty()) {
+      return Roster.of(content).entitled(key);
+    }
     List<RingRecord.AgentEntry> agents =
         record.agents().stream()
-            .map(a -> order.isEmpty() || a.keys().contains(key) ? a : entitled(a, order.get()))
+            .map(a -> a.keys().contains(key) ? a : entitled(a, order.get()))
             .toList();
     RingRecord widened = with(record, record.parties(), agents, record.keys());
     return Roster.of(new Configuration(widened, content.policy())).entitled(key);
@@ -172,11 +175,6 @@ public final class CustodyEffects {
     boolean may =
         order.holder(agent.device()).filter(h -> h.approvers().contains(agent.name())).isPresent();
     return agent.entitled(order.key(), may);
-  }
-
-  private static String nameOf(RingRecord.KeyEntry entry) {
-    Jws jws = Jws.parse(entry.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS);
-    return Json.read("key-record", jws.payload().toByteArray(), KeyRecord.class).name();
   }
 
   private static RingRecord with(

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The form of an {@link AccessPolicy}: its entries are unique and bounded, and refer only to what
@@ -71,7 +72,7 @@ public final class PolicyForm {
     for (T entry : entries) {
       try {
         String named = Name.require(what, name.apply(entry));
-        require(names.add(named), "the policy lists the " + what + " " + named + " twice");
+        require(names.add(named), () -> "the policy lists the " + what + " " + named + " twice");
         check.accept(entry);
       } catch (EvidenceException e) {
         problems.add(e);
@@ -88,8 +89,9 @@ public final class PolicyForm {
         managed.isEmpty()
             || (revoked && Name.isValid(managed))
             || policy.localClass(managed).isPresent(),
-        "%s is in the class '%s', which the ring lacks"
-            .formatted(person.name(), Name.printable(managed)));
+        () ->
+            "%s is in the class '%s', which the ring lacks"
+                .formatted(person.name(), Name.printable(managed)));
   }
 
   private void machine(AccessPolicy.Machine machine) {
@@ -179,7 +181,7 @@ public final class PolicyForm {
   private void requireApprover(String name) {
     require(
         ring.approvers().containsKey(name),
-        "the policy lists " + name + ", who is registered at no device");
+        () -> "the policy lists " + name + ", who is registered at no device");
   }
 
   private void requireShare(String device, String key) {
@@ -197,27 +199,35 @@ public final class PolicyForm {
 
   private static void list(
       String whose, String what, List<String> names, Predicate<String> exists) {
-    require(names.size() <= MAX_LIST, "%s names more than %d %ss".formatted(whose, MAX_LIST, what));
+    require(
+        names.size() <= MAX_LIST,
+        () -> "%s names more than %d %ss".formatted(whose, MAX_LIST, what));
     Set<String> seen = new HashSet<>();
     for (String name : names) {
       require(
           exists.test(name),
-          "%s names the unknown %s '%s'".formatted(whose, what, Name.printable(name)));
+          () -> "%s names the unknown %s '%s'".formatted(whose, what, Name.printable(name)));
       require(
           seen.add(name),
-          "%s names the %s '%s' twice".formatted(whose, what, Name.printable(name)));
+          () -> "%s names the %s '%s' twice".formatted(whose, what, Name.printable(name)));
     }
   }
 
   private static void text(String what, String text, int most) {
     require(
         text.length() <= most && text.codePoints().noneMatch(Name::isControl),
-        what + " must have at most " + most + " characters, and no control characters");
+        () -> what + " must have at most " + most + " characters, and no control characters");
   }
 
   private static void require(boolean holds, String detail) {
     if (!holds) {
       throw new EvidenceException("ring-record", detail);
+    }
+  }
+
+  private static void require(boolean holds, Supplier<String> detail) {
+    if (!holds) {
+      require(false, detail.get());
     }
   }
 }

@@ -71,9 +71,8 @@ public final class Roster {
 
   /** Returns the unrevoked registrations with the right for a key, expired or not. */
   public List<RingRecord.AgentEntry> entitled(String key) {
-    return content.record().agents().stream()
+    return content.record().agentsFor(key).stream()
         .filter(agent -> !agent.revoked() && !gone.contains(agent.node()))
-        .filter(agent -> agent.keys().contains(key))
         .toList();
   }
 

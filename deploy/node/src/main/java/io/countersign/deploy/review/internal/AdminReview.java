@@ -103,7 +103,7 @@ final class AdminReview {
   private static List<Change> changes(Ring ring, Configuration after, Page page) {
     for (RingRecord.KeyEntry entry : after.record().keys()) {
       if (!entry.deleted()) {
-        String key = Fingerprints.metadata(entry).name();
+        String key = entry.metadata().name();
         page.note("Afterwards, for key " + key + ": " + SmallestSets.of(after, key).text());
       }
     }

@@ -29,8 +29,8 @@ public record ConfigurationDiff(List<Change> changes) {
 
   public static ConfigurationDiff between(Configuration before, Configuration after) {
     List<Change> changes = new ArrayList<>();
-    Map<String, Map<String, Map<String, String>>> old = Entries.of(before);
-    Entries.of(after)
+    Map<String, Map<String, Map<String, String>>> old = Entries.of(before, after);
+    Entries.of(after, before)
         .forEach(
             (kind, entries) -> compare(kind, old.getOrDefault(kind, Map.of()), entries, changes));
     if (changes.isEmpty() && !content(before).equals(content(after))) {
@@ -67,6 +67,9 @@ public record ConfigurationDiff(List<Change> changes) {
           Map<String, String> old = before.get(name);
           if (old == null) {
             changes.add(whole("add", kind, name, fields));
+            return;
+          }
+          if (fields.equals(old)) {
             return;
           }
           Set<String> labels = new LinkedHashSet<>(fields.keySet());

@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.AffectedKeys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,9 +24,14 @@ final class Consequences {
   private Consequences() {}
 
   static List<Change> between(Configuration before, Configuration after) {
-    Map<Seat, Need> old = needs(before);
+    List<KeyRecord> affected = AffectedKeys.of(before, after);
+    Set<String> names = affected.stream().map(KeyRecord::name).collect(Collectors.toSet());
+    Map<Seat, Need> old =
+        needs(
+            before,
+            before.keyRecords().stream().filter(key -> names.contains(key.name())).toList());
     Map<String, Map<Need, List<String>>> keysByDevice = new LinkedHashMap<>();
-    Map<Seat, Need> next = needs(after);
+    Map<Seat, Need> next = needs(after, affected);
     next.forEach(
         (seat, need) -> {
           if (!need.equals(old.get(seat))) {
@@ -44,8 +50,8 @@ final class Consequences {
                         .computeIfAbsent(new Outcome(need, keys), unused -> new ArrayList<>())
                         .add(device)));
     List<Change> changes = new ArrayList<>();
-    devices.forEach((outcome, names) -> changes.add(describe(outcome, names)));
-    for (KeyRecord key : liveKeys(after)) {
+    devices.forEach((outcome, at) -> changes.add(describe(outcome, at)));
+    for (KeyRecord key : affected) {
       long had = devicesOf(key, old);
       long has = devicesOf(key, next);
       if (has < had) {
@@ -76,14 +82,7 @@ final class Consequences {
     return new Change("consequence", "device", devices, text, List.of());
   }
 
-  private static List<KeyRecord> liveKeys(Configuration of) {
-    return of.record().keys().stream()
-        .filter(key -> !key.deleted())
-        .map(Fingerprints::metadata)
-        .toList();
-  }
-
-  private static Map<Seat, Need> needs(Configuration of) {
+  private static Map<Seat, Need> needs(Configuration of, List<KeyRecord> keys) {
     AccessPolicy policy = of.policy();
     Set<String> revoked =
         of.record().parties().stream()
@@ -91,12 +90,12 @@ final class Consequences {
             .map(RingRecord.PartyEntry::name)
             .collect(Collectors.toSet());
     Map<Seat, Need> needs = new LinkedHashMap<>();
-    for (KeyRecord key : liveKeys(of)) {
+    for (KeyRecord key : keys) {
       Map<String, Integer> quorums = new LinkedHashMap<>(key.quorums());
       policy.key(key.name()).ifPresent(settings -> quorums.putAll(settings.quorums()));
       for (KeyRecord.Device device : key.devices()) {
         List<String> approvers =
-            of.record().agents().stream()
+            of.record().agentsFor(key.name()).stream()
                 .filter(agent -> agent.device().equals(device.name()))
                 .filter(agent -> !agent.revoked() && !revoked.contains(agent.node()))
                 .filter(agent -> mayApprove(agent, key.name(), policy))
@@ -113,10 +112,9 @@ final class Consequences {
   }
 
   private static boolean mayApprove(RingRecord.AgentEntry agent, String key, AccessPolicy policy) {
-    return agent.keys().contains(key)
-        && policy
-            .machine(agent.name())
-            .map(machine -> machine.rules().stream().anyMatch(rule -> rule.allowsKey(key)))
-            .orElse(true);
+    return policy
+        .machine(agent.name())
+        .map(machine -> machine.rules().stream().anyMatch(rule -> rule.allowsKey(key)))
+        .orElse(true);
   }
 }

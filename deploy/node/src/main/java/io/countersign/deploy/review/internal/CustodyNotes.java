@@ -3,6 +3,7 @@ package io.countersign.deploy.review.internal;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.internal.AffectedKeys;
 import io.countersign.protocol.thresholdrsa.Family;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +26,7 @@ final class CustodyNotes {
 
   static List<Change> between(Configuration before, Configuration after) {
     CustodyNotes notes = new CustodyNotes(before.policy().custody(), after.policy().custody());
-    for (KeyRecord key : after.keyRecords()) {
+    for (KeyRecord key : AffectedKeys.of(before, after)) {
       before.key(key.name()).ifPresent(last -> notes.ended(last, key));
       notes.resharing(key);
       notes.unlock(key.name());

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -69,18 +70,52 @@ final class Entries {
     KINDS.forEach(kind -> kinds.put(kind, new LinkedHashMap<>()));
   }
 
-  static Map<String, Map<String, Map<String, String>>> of(Configuration configuration) {
+  /**
+   * Returns the fields by kind and name. It leaves out those that are costly to describe if the
+   * other configuration is sure to have the same ones.
+   */
+  static Map<String, Map<String, Map<String, String>>> of(
+      Configuration configuration, Configuration other) {
     RingRecord record = configuration.record();
     AccessPolicy policy = configuration.policy();
     Entries entries = new Entries();
     entries.entry("ring", record.ring());
-    record.parties().forEach(party -> entries.party(party, policy));
+    AccessPolicy others = other.policy();
+    for (int at = 0; at < record.parties().size(); at++) {
+      RingRecord.PartyEntry party = record.parties().get(at);
+      entries.entry("party", party.name());
+      if (!isAt(other.record().parties(), at, party)
+          || !policy.requester(party.name()).equals(others.requester(party.name()))) {
+        entries.party(party, policy);
+      }
+    }
     policy.requesters().forEach(entries::requester);
-    policy.people().forEach(person -> entries.person(person, policy));
+    for (AccessPolicy.Person person : policy.people()) {
+      String name = person.name();
+      entries.entry("approver", name);
+      if (!others.person(name).equals(Optional.of(person))
+          || !Members.kind(others, name).equals(Members.kind(policy, name))) {
+        entries.person(person, policy);
+      }
+    }
     policy.machines().forEach(entries::machine);
-    grouped(record.agents(), RingRecord.AgentEntry::name, agent -> agent)
-        .forEach((name, registrations) -> entries.approver(name, registrations, policy));
-    record.keys().forEach(key -> entries.key(key, policy));
+    Map<String, List<RingRecord.AgentEntry>> known = registrations(other);
+    registrations(configuration)
+        .forEach(
+            (name, at) -> {
+              entries.entry("approver", name);
+              if (!at.equals(known.get(name)) || isListed(policy, name) != isListed(others, name)) {
+                entries.approver(name, at, policy);
+              }
+            });
+    for (int at = 0; at < record.keys().size(); at++) {
+      RingRecord.KeyEntry key = record.keys().get(at);
+      String name = key.metadata().name();
+      entries.entry("key", name);
+      if (!isAt(other.record().keys(), at, key) || !policy.key(name).equals(others.key(name))) {
+        entries.key(key, policy);
+      }
+    }
     policy.keys().forEach(entries::settings);
     policy.limits().forEach(entries::limits);
     record.guards().forEach(entries::guard);
@@ -91,6 +126,18 @@ final class Entries {
     entries.services(policy.services());
     entries.software(policy.software());
     return entries.kinds;
+  }
+
+  private static <T> boolean isAt(List<T> entries, int at, T entry) {
+    return at < entries.size() && entries.get(at).equals(entry);
+  }
+
+  private static Map<String, List<RingRecord.AgentEntry>> registrations(Configuration of) {
+    return grouped(of.record().agents(), RingRecord.AgentEntry::name, agent -> agent);
+  }
+
+  private static boolean isListed(AccessPolicy policy, String approver) {
+    return policy.person(approver).isPresent() || policy.machine(approver).isPresent();
   }
 
   private void software(Software all) {
@@ -221,7 +268,7 @@ final class Entries {
 
   private void approver(String name, List<RingRecord.AgentEntry> at, AccessPolicy policy) {
     Fields fields = entry("approver", name);
-    if (policy.person(name).isEmpty() && policy.machine(name).isEmpty()) {
+    if (!isListed(policy, name)) {
       fields.put("kind", "machine").put("approval", "without rules");
     }
     fields
@@ -250,7 +297,7 @@ final class Entries {
   }
 
   private void key(RingRecord.KeyEntry entry, AccessPolicy policy) {
-    KeyRecord key = Fingerprints.metadata(entry);
+    KeyRecord key = entry.metadata();
     Fields fields =
         entry("key", key.name())
             .put("fingerprint", Fingerprints.publicKey(entry))

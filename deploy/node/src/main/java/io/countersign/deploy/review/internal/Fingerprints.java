@@ -4,8 +4,6 @@ import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Jws;
-import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
@@ -77,11 +75,6 @@ final class Fingerprints {
     } catch (EvidenceException e) {
       return malformed(text);
     }
-  }
-
-  static KeyRecord metadata(RingRecord.KeyEntry entry) {
-    Jws jws = Jws.parse(entry.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS);
-    return Json.read("key-record", jws.payload().toByteArray(), KeyRecord.class);
   }
 
   static String publicKey(RingRecord.KeyEntry entry) {

@@ -21,6 +21,7 @@ import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.testing.Work;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
@@ -41,6 +42,27 @@ class ConfigurationDiffTest {
   /** A record's place in the sequence, which is no change to the ring. */
   private static final Set<String> POSITION =
       Set.of(".record.v", ".record.sequence", ".record.previous", ".record.issued");
+
+  @Test
+  void anUnchangedPersonIsNotDescribed() {
+    String enrolment = new TestPeople(MADE).enrol("ada");
+
+    long perPerson = (workWith(100, enrolment) - workWith(10, enrolment)) / 90;
+
+    assertThat(perPerson).isLessThan(2048);
+  }
+
+  private static long workWith(int people, String enrolment) {
+    AccessPolicy policy = AccessPolicy.NONE;
+    for (int i = 0; i < people; i++) {
+      policy = policy.with(new AccessPolicy.Person("p" + i, "", "", enrolment));
+    }
+    Configuration before = new Configuration(MADE.ring().record(), policy);
+    Configuration after =
+        new Configuration(
+            before.record(), policy.with(new AccessPolicy.Person("p0", "Chair", "", enrolment)));
+    return Work.of(() -> assertThat(ConfigurationDiff.between(before, after).changes()).hasSize(1));
+  }
 
   /** Changes each component of each entry in turn, so a new component is covered unasked. */
   @Test
@@ -182,12 +204,7 @@ class ConfigurationDiffTest {
             List.of(new AccessPolicy.Requester(TestRing.REQUESTER, "", one)),
             List.of(
                 new AccessPolicy.Key(
-                    Fingerprints.metadata(key).name(),
-                    Map.of("device-1", 2),
-                    false,
-                    false,
-                    false,
-                    false)),
+                    key.metadata().name(), Map.of("device-1", 2), false, false, false, false)),
             List.of(new AccessPolicy.Manufacturer("acme", "00", models, models)),
             List.of(new AccessPolicy.LocalClass("staff", "device-1", 2, one)),
             List.of(new AccessPolicy.Limits("main", one, one, Map.of("max-lifetime", 60))),
