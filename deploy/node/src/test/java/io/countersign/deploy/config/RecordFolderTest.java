@@ -1,13 +1,16 @@
 package io.countersign.deploy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.testing.Work;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -23,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -44,6 +48,22 @@ class RecordFolderTest {
 
   private Ring.Next revoking(String name) {
     return ring.next(RING.next(ring, RingChange.of(ring).revoke(name)));
+  }
+
+  @Test
+  void catchingUpDoesNotListTheFolderForEachRecord(@TempDir Path folder) throws IOException {
+    RecordFiles files = new RecordFiles(folder.resolve("ring.jws"));
+    AtomicLong sequence = new AtomicLong();
+    Runnable keep =
+        () ->
+            assertThatCode(() -> files.keep(sequence.incrementAndGet(), "text"))
+                .doesNotThrowAnyException();
+    long few = Work.of(keep);
+    for (int i = 0; i < 500; i++) {
+      Files.createFile(files.file(1000 + i));
+    }
+
+    assertThat(Work.of(keep)).isLessThan(2 * few);
   }
 
   @Test

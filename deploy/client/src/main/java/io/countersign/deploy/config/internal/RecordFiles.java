@@ -26,6 +26,9 @@ public final class RecordFiles {
   private final Path first;
   private final Path directory;
 
+  /** The record that this object wrote last. */
+  private long written = Long.MIN_VALUE;
+
   /** A callback that runs before a record is applied, and prevents that by throwing. */
   @FunctionalInterface
   public interface BeforeApply {
@@ -119,13 +122,22 @@ public final class RecordFiles {
         throw removed;
       }
     }
+    // A crash leaves only the first missing record half written. Listing the directory for each of
+    // the following ones would make catching up quadratic.
+    if (sequence != written + 1) {
+      deleteLeftovers(file);
+    }
+    written = sequence;
+    DurableFiles.syncDirectory(directory);
+  }
+
+  private void deleteLeftovers(Path file) throws IOException {
     try (DirectoryStream<Path> leftovers =
         Files.newDirectoryStream(directory, file.getFileName() + ".*new")) {
       for (Path leftover : leftovers) {
         Files.deleteIfExists(leftover);
       }
     }
-    DurableFiles.syncDirectory(directory);
   }
 
   /**
