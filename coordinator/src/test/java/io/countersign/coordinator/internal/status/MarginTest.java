@@ -9,8 +9,10 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.testing.Work;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MarginTest {
@@ -45,6 +47,31 @@ class MarginTest {
   private static StatusView.AgentView agent(Ring.Agent agent, String state) {
     return new StatusView.AgentView(
         agent.name(), agent.device(), agent.node(), state, "", "", List.copyOf(agent.keys()));
+  }
+
+  @Test
+  void theWorkGrowsNoFasterThanTheApprovers() {
+    assertThat(workWith(500)).isLessThan(15 * workWith(50));
+  }
+
+  private static long workWith(int people) {
+    List<StatusView.DeviceView> devices =
+        IntStream.rangeClosed(1, 3).mapToObj(i -> device("device-" + i, "up")).toList();
+    List<StatusView.AgentView> agents =
+        IntStream.range(0, people)
+            .mapToObj(
+                i ->
+                    new StatusView.AgentView(
+                        "p" + i,
+                        devices.get(i % 3).name(),
+                        "",
+                        "up",
+                        "",
+                        "",
+                        List.of(TestRing.MAIN)))
+            .toList();
+    StatusView status = new StatusView("", 0, "", "", 0, devices, agents, List.of(), 0, List.of());
+    return Work.of(() -> assertThat(Margin.of(status, RING.ring())).anyMatch(Margin::bearsLoss));
   }
 
   @Test
