@@ -61,6 +61,9 @@ public final class EmbeddedDirectory implements RequestDirectory {
   /** Number of old ended requests that cannot be archived, by requester, as of the last scan. */
   private volatile Map<String, Integer> held = Map.of();
 
+  /** The sum of {@link #held}: the requests that the next scan reads again. */
+  private volatile int reread;
+
   private final Map<String, Integer> adminThisHour = new HashMap<>();
   private Instant hourEnds = Instant.MIN;
 
@@ -69,12 +72,19 @@ public final class EmbeddedDirectory implements RequestDirectory {
    *
    * @param most archiving starts at this many
    * @param kept this many of the newest always stay
-   * @param step a scan runs after the first request ends, and again after every this many
+   * @param step a scan runs after the first request ends, and again after at least this many
    * @param full new requests are refused at this many: each takes about 300 bytes of memory, and
    *     startup reads them all
    */
   record Bounds(int most, int kept, int step, int full) {
     static final Bounds DEFAULT = new Bounds(50_000, 10_000, 5_000, 400_000);
+
+    private static final int READS_PER_REQUEST = 8;
+
+    /** Returns the ended requests until the next scan, which reads those that stayed again. */
+    int stepAfter(int stayed) {
+      return Math.max(step, stayed / READS_PER_REQUEST);
+    }
   }
 
   /** Creates a directory without a ring, so with no quota per requester and no revocations. */
@@ -171,7 +181,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
 
   @Override
   public void oneMoreEnded() {
-    if (uncounted.incrementAndGet() >= bounds.step()) {
+    if (uncounted.incrementAndGet() >= bounds.stepAfter(reread)) {
       startArchiving();
     }
   }
@@ -223,6 +233,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
       }
     }
     held = Map.copyOf(staying);
+    reread = staying.values().stream().mapToInt(Integer::intValue).sum();
     return over;
   }
 

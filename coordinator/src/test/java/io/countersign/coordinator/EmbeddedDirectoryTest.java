@@ -35,6 +35,19 @@ class EmbeddedDirectoryTest {
   private static final TestRing RING = Rings.LARGE;
 
   @Test
+  void scansReadAFewOldRequestsForEachNewOneHoweverManyMustStay() {
+    EmbeddedDirectory.Bounds bounds = EmbeddedDirectory.Bounds.DEFAULT;
+    long reads = 0;
+    for (int ended = bounds.most();
+        ended < bounds.full();
+        ended += bounds.stepAfter(ended - bounds.kept())) {
+      reads += ended - bounds.kept();
+    }
+
+    assertThat(reads / bounds.full()).isLessThanOrEqualTo(8);
+  }
+
+  @Test
   void leavesTheOldestToAnArchiveAndKeepsWhatIsOpen(@TempDir Path folder) throws IOException {
     List<Octets> ended = new ArrayList<>();
     SignedRequest open = request();
