@@ -11,6 +11,7 @@ import io.countersign.coordinator.CoordinatorLog;
 import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.EmbeddedDirectory;
 import io.countersign.coordinator.Scheduling;
+import io.countersign.coordinator.journal.JournalStore;
 import io.countersign.coordinator.journal.SyncedJournal;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.wire.Outbox;
@@ -47,8 +48,15 @@ final class CoordinatorNode extends Node {
 
   private @Nullable ActorRef<CoordinatorCommand> coordinator;
 
+  private @Nullable JournalStore journalStore;
+
   CoordinatorNode(World world, Network network, String name, InvariantChecker checker) {
     super(world, network, name, checker);
+  }
+
+  /** Makes the next start use this journal instead of the one on the simulated disk. */
+  void keepJournalIn(JournalStore store) {
+    journalStore = store;
   }
 
   @Override
@@ -57,7 +65,7 @@ final class CoordinatorNode extends Node {
     FixtureRing known = world().known();
     Ring ring = ring(files);
     SyncedJournal journal = SyncedJournal.get(world().actors());
-    journal.openAgain(new SimulatedJournal(files), clock());
+    journal.openAgain(journalStore == null ? new SimulatedJournal(files) : journalStore, clock());
     CoordinatorLog log =
         CoordinatorLog.open(
             new SimulatedLog(name(), files), name(), ring, known.identity(name())::sign, clock());

@@ -10,7 +10,9 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.DealtShare;
+import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,11 +38,15 @@ import java.util.Map;
 final class FixtureRing {
   private static final String FILE = "known-ring.json";
 
+  private final String record;
   private final Ring ring;
   private final Map<String, IdentitySigner> identities = new HashMap<>();
   private final Map<String, AgreementKey> agreements = new HashMap<>();
   private final Map<String, KeyPair> cards = new HashMap<>();
   private final Map<String, Map<String, List<String>>> shares;
+
+  /** The sharings of keys that later records added. */
+  private final Map<KeyId, Dealing> dealt;
 
   /** The structure of the JSON resource. */
   private record Content(
@@ -51,11 +57,24 @@ final class FixtureRing {
       Map<String, Map<String, List<String>>> shares) {}
 
   private FixtureRing(Content content) {
-    this.ring = pinned(content.record());
+    this.record = content.record();
+    this.dealt = Map.of();
+    this.ring = pinned(record);
     this.shares = content.shares();
     content.identities().forEach((n, key) -> identities.put(n, IdentitySigner.fromPem(pem(key))));
     content.agreements().forEach((n, key) -> agreements.put(n, AgreementKey.fromPem(pem(key))));
     content.cards().forEach((agent, key) -> cards.put(agent, pair(agent, key)));
+  }
+
+  /** Creates the same ring at a later record. */
+  FixtureRing(FixtureRing first, Ring later, Map<KeyId, Dealing> dealt) {
+    this.record = first.record;
+    this.ring = later;
+    this.shares = first.shares;
+    this.dealt = Map.copyOf(dealt);
+    identities.putAll(first.identities);
+    agreements.putAll(first.agreements);
+    cards.putAll(first.cards);
   }
 
   private static final class Holder {
@@ -113,6 +132,16 @@ final class FixtureRing {
     return own;
   }
 
+  /** Returns the text of record 0. */
+  String firstRecord() {
+    return record;
+  }
+
+  /** Returns the keys of the machines' cards. */
+  List<KeyPair> cardKeys() {
+    return cards.keySet().stream().sorted().map(agent -> of(cards, agent)).toList();
+  }
+
   List<String> names(Role role) {
     return ring.parties(role).stream().map(Ring.Party::name).sorted().toList();
   }
@@ -137,16 +166,20 @@ final class FixtureRing {
 
   /** Returns a device's share of one sharing. */
   DealtShare share(String device, PublicRecord record) {
-    List<byte[]> rows = new ArrayList<>();
-    for (String row : of(of(shares, device), record.keyId().toString())) {
-      rows.add(Base64.getDecoder().decode(row));
-    }
     int index =
         ring.keysOf(device).stream()
             .filter(key -> key.families().containsValue(record))
             .findFirst()
             .flatMap(key -> key.indexOf(device))
             .orElseThrow();
+    Dealing added = dealt.get(record.keyId());
+    if (added != null) {
+      return added.share(record.family(), index);
+    }
+    List<byte[]> rows = new ArrayList<>();
+    for (String row : of(of(shares, device), record.keyId().toString())) {
+      rows.add(Base64.getDecoder().decode(row));
+    }
     return DealtShare.received(record, index, rows);
   }
 

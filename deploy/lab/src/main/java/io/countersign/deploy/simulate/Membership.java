@@ -182,13 +182,13 @@ final class Membership {
   private void issue(RingChange change, Roster next) {
     Jws.Unsigned unsigned =
         RecordDraft.of(ring, change.configuration(world.now()), 1, Wire.MAX_CONTENT).unsigned();
-    String text = unsigned.with(adminSignature(unsigned.octets())).text();
+    String text = unsigned.with(adminSignature(world, random, ring, unsigned.octets())).text();
     ring.take(ring.next(text));
     records.add(text);
     rosters.add(next);
   }
 
-  private byte[] adminSignature(byte[] document) {
+  static byte[] adminSignature(World world, Random random, Ring ring, byte[] document) {
     Ring.KeySet key = ring.swa();
     PublicRecord sharing = key.sharing(SigningMode.PARALLEL).orElseThrow();
     var order =

@@ -46,7 +46,11 @@ import picocli.CommandLine.Option;
           + " could not be measured."
     },
     mixinStandardHelpOptions = true,
-    subcommands = {BenchPrimesCommand.class, BenchPrimitivesCommand.class})
+    subcommands = {
+      BenchGrowthCommand.class,
+      BenchPrimesCommand.class,
+      BenchPrimitivesCommand.class
+    })
 public final class BenchCommand implements Callable<Integer> {
   /** Nodes go on connecting to one another after {@code up} has returned. */
   private static final Duration SETTLING = Duration.ofSeconds(30);
