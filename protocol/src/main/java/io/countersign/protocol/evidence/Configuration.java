@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The whole content of a ring's configuration at one sequence number, whichever version of record
@@ -25,15 +26,18 @@ public record Configuration(RingRecord record, AccessPolicy policy) {
 
   /** Returns the metadata of the undeleted keys, without verifying its signatures. */
   public List<KeyRecord> keyRecords() {
+    return undeleted().toList();
+  }
+
+  private Stream<KeyRecord> undeleted() {
     return record.keys().stream()
         .filter(entry -> !entry.deleted())
-        .map(RingRecord.KeyEntry::metadata)
-        .toList();
+        .map(RingRecord.KeyEntry::metadata);
   }
 
   /** Returns the metadata of an undeleted key. */
   public Optional<KeyRecord> key(String name) {
-    return keyRecords().stream().filter(key -> key.name().equals(name)).findFirst();
+    return undeleted().filter(key -> key.name().equals(name)).findFirst();
   }
 
   /** Returns the approvals that a device needs for a key: the policy's number, else the key's. */
