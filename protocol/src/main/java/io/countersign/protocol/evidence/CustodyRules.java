@@ -91,10 +91,10 @@ final class CustodyRules {
     if (FixedMembershipRules.couldAllow(before, is)) {
       return;
     }
-    for (KeyRecord key : is.keyRecords()) {
+    for (Ring.KeySet key : next.keys.values()) {
       String name = key.name();
       boolean wasLocked = was.policy().custody().isLocked(name) && was.key(name).isPresent();
-      if (!is.policy().custody().isLocked(name)) {
+      if (key.deleted() || !is.policy().custody().isLocked(name)) {
         continue;
       }
       if (!wasLocked || lockObstacle(before, was, name).isEmpty()) {

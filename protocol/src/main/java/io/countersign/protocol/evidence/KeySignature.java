@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
@@ -37,6 +38,7 @@ final class KeySignature {
         Ring.serial(key.publicKey()),
         (input, signature) ->
             SignatureVerifier.verify(
+                Engines.best().publicPower(),
                 key.modulus(),
                 key.publicExponent(),
                 algorithm,

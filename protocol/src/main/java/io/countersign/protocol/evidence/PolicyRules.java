@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.PolicyForm;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -24,7 +25,10 @@ final class PolicyRules {
             .collect(Collectors.toMap(Ring.KeySet::name, key -> key.record().purposes().names()));
     List<String> ofLimits = LimitTerms.problems(ring.policy, purposes);
     require(ofLimits.isEmpty(), String.join("; ", ofLimits));
-    ring.enrolments.forEach((name, card) -> enrolment(ring, name, card));
+    // The other names have the enrolment and the card that passed in the record before.
+    for (String name : ring.changed) {
+      Optional.ofNullable(ring.enrolments.get(name)).ifPresent(card -> enrolment(ring, name, card));
+    }
   }
 
   private static PolicyForm.Scope scope(RingView ring) {

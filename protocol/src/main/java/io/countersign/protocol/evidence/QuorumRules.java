@@ -29,7 +29,9 @@ final class QuorumRules {
   static void check(RingView before, RingView next) {
     Configuration content = next.configuration();
     if (!FixedMembershipRules.couldAllow(before, content)) {
-      content.keyRecords().forEach(key -> checkUnwrapKey(next, key));
+      next.keys.values().stream()
+          .filter(key -> !key.deleted())
+          .forEach(key -> checkUnwrapKey(next, key.record()));
       AffectedKeys.of(before.configuration(), content).forEach(key -> checkKey(before, next, key));
     }
     content.policy().classes().stream()
