@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
       "It simulates a ring with 10,000 stored requests, 6 keys, 50 people and 100 records, and one"
           + " with ten times as many of each. Results are ratios of CPU time, heap or size: about 1"
           + " for work on one request, and at most about 10 for work on the whole ring. The run"
-          + " needs no ring, and takes about two minutes and 300 MB of temporary files.",
+          + " needs no ring, and takes about three minutes and 300 MB of temporary files.",
       "Exit codes: 0 measured, whatever the result; 1 local error."
     },
     mixinStandardHelpOptions = true)
