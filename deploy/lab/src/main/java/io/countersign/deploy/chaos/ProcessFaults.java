@@ -42,8 +42,19 @@ final class ProcessFaults {
   /** Pauses the process with SIGSTOP. */
   ActiveFault pause(String node, Random random) throws IOException, InterruptedException {
     NodeProcess process = new NodeProcess(ring.node(node));
+    // A stopped node would not notice that the drill was terminated, and would keep its ports.
+    Optional<ProcessHandle> handle = process.alive();
+    Thread killer =
+        new Thread(() -> handle.ifPresent(ProcessHandle::destroyForcibly), "end-paused");
+    Runtime.getRuntime().addShutdownHook(killer);
     signal(process, "STOP");
-    return new ActiveFault(List.of(node), "stopped", () -> signal(process, "CONT"));
+    return new ActiveFault(
+        List.of(node),
+        "stopped",
+        () -> {
+          signal(process, "CONT");
+          Runtime.getRuntime().removeShutdownHook(killer);
+        });
   }
 
   /** Returns the environment variables that let the drill set a node's clock. */
