@@ -25,6 +25,7 @@ import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +40,7 @@ class QuorumChecksTest {
   private static final String DEVICE = "device-1";
   private static final String RULED = "agent-1-1";
   private static final String UNRULED = "agent-1-2";
-  private static final String OTHER_UNRULED = "agent-1-3";
+  private static final String GRANTING = "agent-1-3";
   private static final TestPeople PEOPLE = new TestPeople(MADE);
   private static final Ring RING = MADE.freshRing();
 
@@ -54,6 +55,8 @@ class QuorumChecksTest {
             List.of("document", "grant"),
             List.of("*.jar"),
             0);
+    MachineRule grants = PeopleRingFixture.rule(List.of(MAIN), List.of("grant"), 0);
+    change.policy(p -> p.with(new Machine(GRANTING, List.of(grants), "")));
     change.policy(
         p ->
             p.with(new Machine(RULED, List.of(jars), ""))
@@ -111,19 +114,19 @@ class QuorumChecksTest {
 
   @Test
   void aMachineWithRulesCountsOnlyWhereOneAllowsIt() {
-    assertThat(entitled(JAR)).containsExactly(RULED, UNRULED, OTHER_UNRULED, "ada", "bo");
-    assertThat(entitled(TEXT)).containsExactly(UNRULED, OTHER_UNRULED, "ada", "bo");
+    assertThat(entitled(JAR)).containsExactly(RULED, UNRULED, "ada", "bo");
+    assertThat(entitled(TEXT)).containsExactly(UNRULED, "ada", "bo");
   }
 
   @Test
   void aMachineWithoutRulesApprovesAGrantOnlyInARingWithoutPeople() {
-    assertThat(entitled(GRANT)).containsExactly(RULED, "ada", "bo");
+    assertThat(entitled(GRANT)).containsExactly(RULED, GRANTING, "ada", "bo");
     assertThat(Quorum.of(MADE.ring(), GRANT, DEVICE).entitled()).hasSize(3);
   }
 
   @Test
   void aMachineCountsForARequesterWithoutTheRightOnlyIfARuleNamesIt() {
-    assertThat(entitled(with(JAR, "requester", TestRing.VISITOR)))
+    assertThat(entitled(with(GRANT, "requester", TestRing.VISITOR)))
         .containsExactly(RULED, "ada", "bo");
     assertThat(RequesterRights.allow(RING.policy(), with(TEXT, "requester", TestRing.VISITOR)))
         .isFalse();
@@ -137,6 +140,8 @@ class QuorumChecksTest {
       assertThat(countsFor(mandate, TEXT)).isFalse();
       assertThat(countsFor(mandate, with(JAR, "purpose", "cms"))).isFalse();
     }
+    assertThat(entitled(Quorum.ofUse(RING, GRANT, TEXT, DEVICE))).contains(GRANTING);
+    assertThat(entitled(Quorum.ofUse(RING, batch, TEXT, DEVICE))).doesNotContain(GRANTING);
     SignedRequest grant = new TestMandates(MADE, NOW).grant(1).parent();
     List<String> approval =
         List.of(TestEvidence.approval(MADE, grant, RING.agent(RULED).orElseThrow(), NOW));
@@ -183,6 +188,8 @@ class QuorumChecksTest {
             TestRing.COORDINATOR);
     assertThat(Quorum.of(RING, automatic, DEVICE).need()).isZero();
     assertThat(entitled(automatic)).isEmpty();
+    SignedRequest asked = new TestResharing(MADE).request(RING, new byte[1], NOW);
+    assertThat(SignedRequest.verified(asked.jws().text(), RING)).isEqualTo(asked);
     assertThat(Quorum.of(MADE.ring(), automatic, DEVICE).need()).isEqualTo(2);
     assertThat(
             List.of(
@@ -251,6 +258,7 @@ class QuorumChecksTest {
 
   @Test
   void aRefusalHasItsForm() {
+    assertThat(signed(REFUSAL).jws().payload().toByteArray()).isEqualTo(Json.write(REFUSAL));
     assertRefused(REFUSAL, "v", "version", 2);
     assertRefused(REFUSAL, "act", "refuse or withdraw", "approve");
     assertRefused(REFUSAL, "reason", "reason", " ", "a\nb", "a".repeat(257));

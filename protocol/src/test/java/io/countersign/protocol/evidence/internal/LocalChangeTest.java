@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.AccessPolicy.LocalClass;
 import io.countersign.protocol.evidence.AccessPolicy.Person;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.RingRecord.AgentEntry;
 import io.countersign.protocol.testing.TestRing;
@@ -74,6 +75,11 @@ class LocalChangeTest {
 
   @Test
   void nothingButPeopleChanges() {
+    GuardPolicy guard =
+        new GuardPolicy("device-1", List.of("beat"), 1, 10_000, 20_000, List.of(), 0, 0, 0, false);
+    assertThat(
+            objection(EMPTY, with(ADDED, "record", with(ADDED.record(), "guards", List.of(guard)))))
+        .isEqualTo("it changes more than people");
     for (String list : List.of("parties", "keys")) {
       assertThat(objection(EMPTY, with(ADDED, "record", with(ADDED.record(), list, List.of()))))
           .isEqualTo("it changes more than people");
