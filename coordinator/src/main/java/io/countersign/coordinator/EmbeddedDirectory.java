@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -61,8 +62,8 @@ public final class EmbeddedDirectory implements RequestDirectory {
   /** Number of old ended requests that cannot be archived, by requester, as of the last scan. */
   private volatile Map<String, Integer> held = Map.of();
 
-  /** The sum of {@link #held}: the requests that the next scan reads again. */
-  private volatile int reread;
+  /** Number of ended requests from the last scan to the next. */
+  private volatile int step;
 
   private final Map<String, Integer> adminThisHour = new HashMap<>();
   private Instant hourEnds = Instant.MIN;
@@ -81,9 +82,21 @@ public final class EmbeddedDirectory implements RequestDirectory {
 
     private static final int READS_PER_REQUEST = 8;
 
-    /** Returns the ended requests until the next scan, which reads those that stayed again. */
-    int stepAfter(int stayed) {
-      return Math.max(step, stayed / READS_PER_REQUEST);
+    /** Returns the number of old requests at which one requester of several is refused. */
+    int share() {
+      return full / 4 * 3;
+    }
+
+    /**
+     * Returns the ended requests until the next scan, which reads those that stayed again. Only a
+     * scan notices that a requester has reached its share, so none is put off beyond that point.
+     *
+     * @param stayed the number of each requester
+     */
+    int stepAfter(Collection<Integer> stayed) {
+      int wanted = stayed.stream().mapToInt(Integer::intValue).sum() / READS_PER_REQUEST;
+      int room = share() - stayed.stream().mapToInt(Integer::intValue).max().orElse(0);
+      return Math.max(step, room > 0 ? Math.min(wanted, room) : wanted);
     }
   }
 
@@ -106,6 +119,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
     this.journal = journal;
     this.clock = clock;
     this.bounds = bounds;
+    this.step = bounds.step();
     this.uncounted = new AtomicInteger(bounds.step() - 1);
   }
 
@@ -136,7 +150,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
 
   private Optional<String> whyOverShare(String requester) {
     int count = held.getOrDefault(requester, 0);
-    if (count < bounds.full() / 4 * 3 || ring.filter(r -> r.submitters().size() > 1).isEmpty()) {
+    if (count < bounds.share() || ring.filter(r -> r.submitters().size() > 1).isEmpty()) {
       return Optional.empty();
     }
     lookAgain();
@@ -181,7 +195,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
 
   @Override
   public void oneMoreEnded() {
-    if (uncounted.incrementAndGet() >= bounds.stepAfter(reread)) {
+    if (uncounted.incrementAndGet() >= step) {
       startArchiving();
     }
   }
@@ -233,7 +247,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
       }
     }
     held = Map.copyOf(staying);
-    reread = staying.values().stream().mapToInt(Integer::intValue).sum();
+    step = bounds.stepAfter(staying.values());
     return over;
   }
 

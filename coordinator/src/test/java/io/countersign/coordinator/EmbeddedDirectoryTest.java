@@ -40,11 +40,19 @@ class EmbeddedDirectoryTest {
     long reads = 0;
     for (int ended = bounds.most();
         ended < bounds.full();
-        ended += bounds.stepAfter(ended - bounds.kept())) {
+        ended += bounds.stepAfter(List.of(ended - bounds.kept()))) {
       reads += ended - bounds.kept();
     }
 
-    assertThat(reads / bounds.full()).isLessThanOrEqualTo(8);
+    assertThat(reads / bounds.full()).isLessThanOrEqualTo(9);
+  }
+
+  @Test
+  void aScanIsDueWhenARequesterCanHaveReachedItsShare() {
+    EmbeddedDirectory.Bounds bounds = EmbeddedDirectory.Bounds.DEFAULT;
+
+    assertThat(bounds.stepAfter(List.of(290_000, 70_000))).isEqualTo(10_000);
+    assertThat(bounds.stepAfter(List.of(299_999))).isEqualTo(bounds.step());
   }
 
   @Test
