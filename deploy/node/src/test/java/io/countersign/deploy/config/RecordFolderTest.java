@@ -67,6 +67,20 @@ class RecordFolderTest {
   }
 
   @Test
+  void aRetryRemovesTheLeftoverOfAFailedWrite(@TempDir Path folder) throws IOException {
+    RecordFiles files = new RecordFiles(folder.resolve("ring.jws"));
+    files.keep(1, "text");
+    Path obstacle = Files.createDirectory(files.file(2));
+    assertThatThrownBy(() -> files.keep(2, "text")).isInstanceOf(IOException.class);
+    Files.delete(obstacle);
+    Path leftover = Files.createFile(obstacle.resolveSibling(obstacle.getFileName() + ".1.new"));
+
+    files.keep(2, "text");
+
+    assertThat(leftover).doesNotExist();
+  }
+
+  @Test
   void whatIsKeptIsObeyedAgainAfterARestart() throws IOException {
     records.keep(first);
     ring.take(first);

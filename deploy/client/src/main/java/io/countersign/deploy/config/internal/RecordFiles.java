@@ -26,7 +26,7 @@ public final class RecordFiles {
   private final Path first;
   private final Path directory;
 
-  /** The record that this object wrote last. */
+  /** The record that the last call of {@link #keep} wrote, if it wrote one. */
   private long written = Long.MIN_VALUE;
 
   /** A callback that runs before a record is applied, and prevents that by throwing. */
@@ -105,6 +105,8 @@ public final class RecordFiles {
    * @throws FileSystemException if a different record has that number
    */
   public synchronized void keep(long sequence, String text) throws IOException {
+    boolean follows = sequence == written + 1;
+    written = Long.MIN_VALUE;
     Path file = file(sequence);
     Optional<String> stored = text(sequence);
     if (stored.isPresent()) {
@@ -124,7 +126,7 @@ public final class RecordFiles {
     }
     // A crash leaves only the first missing record half written. Listing the directory for each of
     // the following ones would make catching up quadratic.
-    if (sequence != written + 1) {
+    if (!follows) {
       deleteLeftovers(file);
     }
     written = sequence;
