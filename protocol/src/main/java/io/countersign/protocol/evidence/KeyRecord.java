@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The signed metadata of one key: its purposes, threshold, devices and quorums. Every session id
@@ -72,7 +73,10 @@ public record KeyRecord(
 
   public KeyRecord {
     families = Map.copyOf(families);
-    algorithms = Map.copyOf(algorithms);
+    algorithms =
+        algorithms.entrySet().stream()
+            .collect(
+                Collectors.toUnmodifiableMap(Map.Entry::getKey, e -> List.copyOf(e.getValue())));
     devices = List.copyOf(devices);
     quorums = Map.copyOf(quorums);
     check(

@@ -83,6 +83,13 @@ class RingGrowthTest extends PeopleRingFixture {
     assertThat(affected(person(change(), "dee", "", DEVICES, List.of(SWA)))).contains(MAIN);
   }
 
+  @Test
+  void cachedMetadataCannotBeChangedByACaller() {
+    assertThat(ring.record().keys().get(0).metadata().algorithms().values())
+        .isNotEmpty()
+        .allSatisfy(labels -> assertThat(labels).isUnmodifiable());
+  }
+
   private List<String> affected(RingChange change) {
     return AffectedKeys.of(ring.configuration(), change.configuration(now)).stream()
         .map(KeyRecord::name)
