@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,47 @@ class ConfigurationDiffTest {
                 .anyMatch(change -> !change.action().equals("consequence"))
                 .noneMatch(change -> change.text().equals(ConfigurationDiff.REWRITTEN)));
     assertThat(ConfigurationDiff.between(before, before).lines()).isEmpty();
+  }
+
+  @Test
+  void theEntriesThatAreLeftOutHideNoDifference() throws ReflectiveOperationException {
+    Configuration before = withOneOfEverything();
+    RingRecord empty =
+        new RingRecord(
+            1, "other", 0, RingRecord.NO_PREVIOUS, 1, List.of(), List.of(), List.of(), List.of());
+    // Nothing is left out in comparison with an empty configuration.
+    Configuration nothing = new Configuration(empty, AccessPolicy.NONE);
+    Set<List<String>> whole = fields(before, nothing);
+
+    variants("", before)
+        .forEach(
+            (path, variant) -> {
+              Configuration after = (Configuration) variant;
+              assertThat(differences(fields(before, after), fields(after, before)))
+                  .as(path)
+                  .isEqualTo(differences(whole, fields(after, nothing)));
+            });
+  }
+
+  private static Set<List<String>> fields(Configuration of, Configuration other) {
+    Set<List<String>> all = new HashSet<>();
+    Entries.of(of, other)
+        .forEach(
+            (kind, entries) ->
+                entries.forEach(
+                    (name, fields) -> {
+                      all.add(List.of(kind, name));
+                      fields.forEach((label, value) -> all.add(List.of(kind, name, label, value)));
+                    }));
+    return all;
+  }
+
+  private static List<Set<List<String>>> differences(Set<List<String>> was, Set<List<String>> is) {
+    Set<List<String>> removed = new HashSet<>(was);
+    removed.removeAll(is);
+    Set<List<String>> added = new HashSet<>(is);
+    added.removeAll(was);
+    return List.of(removed, added);
   }
 
   @Test
