@@ -171,6 +171,13 @@ class QuorumChecksTest {
   }
 
   @Test
+  void onlyAnAdministratorAsksAKeyOfOthersForConsent() {
+    AccessPolicy none =
+        AccessPolicy.NONE.with(new AccessPolicy.Requester(TestRing.REQUESTER, "", List.of()));
+    assertThat(RequesterRights.allow(none, with(RECORD, "key", MAIN))).isFalse();
+  }
+
+  @Test
   void anAgentCountsOnlyForItsKeys() {
     assertThatThrownBy(
             () ->

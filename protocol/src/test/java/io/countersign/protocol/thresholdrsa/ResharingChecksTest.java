@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.protocol.engine.Engines;
 import java.math.BigInteger;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,5 +129,23 @@ class ResharingChecksTest {
     }
     assertThatThrownBy(() -> new TrialSignature(KEY.record(), ENGINE))
         .hasMessageContaining("needs no trial");
+  }
+
+  @Test
+  void aTrialFindsAWrongValueThatAnotherDeviceOfItsColourWouldReplace() {
+    SharedKey key = SharedKey.dealt(Family.PLAIN, 2, 3, ENGINE);
+    PublicRecord record = key.record();
+    TrialSignature trial = new TrialSignature(record, ENGINE);
+    Map<Integer, Octets> right = new HashMap<>();
+    key.shares()
+        .forEach(share -> right.put(share.device(), trial.answer(share, new SecureRandom())));
+    int rowBytes = trial.answerBytes() / record.phf().size();
+    for (int row = 0; row < record.phf().size(); row++) {
+      byte[] answer = right.get(1).toByteArray();
+      answer[row * rowBytes + record.modulusOctets() - 1] ^= 1;
+      Map<Integer, Octets> answers = new HashMap<>(right);
+      answers.put(1, Octets.of(answer));
+      assertThat(assertFails("reshare:trial", () -> trial.check(answers)).culprit()).hasValue(1);
+    }
   }
 }
