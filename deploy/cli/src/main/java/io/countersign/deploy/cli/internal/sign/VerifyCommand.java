@@ -115,10 +115,17 @@ public final class VerifyCommand implements Callable<Integer> {
           ExitCode.LOCAL, "give either --public-key PEM or --evidence EVIDENCE with --ring");
     }
     boolean alone = signatureFile.toString().isEmpty();
-    Optional<FormatVerifier> verifier =
-        !proven && isBareSignature()
-            ? Optional.empty()
-            : FormatVerifier.of(alone ? Path.of(file) : signatureFile);
+    Optional<PlainSignature> bare =
+        proven || namespace.isPresent() ? Optional.empty() : bareSignature();
+    if (bare.isPresent()) {
+      try (InputStream document = new DocumentSource(file).open()) {
+        Optional<String> algorithm = bare.get().verify(document);
+        if (algorithm.isPresent()) {
+          return good(algorithm.get());
+        }
+      }
+    }
+    Optional<FormatVerifier> verifier = FormatVerifier.of(alone ? Path.of(file) : signatureFile);
     if (namespace.isPresent()
         && verifier.filter(found -> found.format().parameters().contains(NAMESPACE)).isEmpty()) {
       throw new CommandFailure(ExitCode.LOCAL, "--namespace is for SSH signatures: leave it out");
@@ -135,15 +142,23 @@ public final class VerifyCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, file + " holds no signature of its own: give FILE, then SIGNATURE");
     }
+    if (bare.isPresent()) {
+      return bad(bare.get());
+    }
     return proven ? withEvidence() : withKey();
   }
 
   /**
-   * Returns true if the signature's file is as long as the key's modulus, which leaves no room for
-   * a format. Trying the formats would load Bouncy Castle, and double the command's time.
+   * Returns the signature if its file is as long as the key's modulus, and the document can be read
+   * again. It is tried before the formats, which load Bouncy Castle and double the command's time.
    */
-  private boolean isBareSignature() throws IOException {
-    return Files.isRegularFile(signatureFile) && Files.size(signatureFile) == signatureLength();
+  private Optional<PlainSignature> bareSignature() throws IOException {
+    return Files.isRegularFile(signatureFile)
+            && Files.size(signatureFile) == signatureLength()
+            && !file.equals("-")
+            && Files.isRegularFile(Path.of(file))
+        ? Optional.of(new PlainSignature(givenKey(), Files.readAllBytes(signatureFile)))
+        : Optional.empty();
   }
 
   private RSAPublicKey givenKey() throws IOException {
@@ -211,12 +226,18 @@ public final class VerifyCommand implements Callable<Integer> {
       }
       PlainSignature signature = new PlainSignature(givenKey(), bytes.toByteArray());
       Optional<String> algorithm = signature.verify(document);
-      return algorithm.isPresent()
-          ? report(ExitCode.DONE, "good " + algorithm.get() + " signature")
-          : report(ExitCode.BAD_SIGNATURE, "bad signature: " + whyBad(signature));
+      return algorithm.isPresent() ? good(algorithm.get()) : bad(signature);
     } catch (CommandFailure refused) {
       return reported(refused);
     }
+  }
+
+  private int good(String algorithm) {
+    return report(ExitCode.DONE, "good " + algorithm + " signature");
+  }
+
+  private int bad(PlainSignature signature) {
+    return report(ExitCode.BAD_SIGNATURE, "bad signature: " + whyBad(signature));
   }
 
   private static String whyBad(PlainSignature signature) {

@@ -189,6 +189,20 @@ class VerifyFormsTest {
     assertThat(VerifyLine.is("verify", "file", made, "--evidence", pem)).isFalse();
   }
 
+  @Test
+  void aFormattedSignatureAsLongAsTheModulusIsNotTakenForABareOne() throws IOException {
+    Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+    String jws =
+        base64.encodeToString(bytes("{\"alg\":\"RS256\",\"kid\":\"" + "A".repeat(43) + "\"}"))
+            + ".."
+            + base64.encodeToString(new byte[64]);
+    int usual = verify(DOCUMENT, bytes(jws), spki);
+
+    assertThat(usual).isEqualTo(11);
+    assertThat(verify(DOCUMENT, bytes(jws + "\n".repeat(signature.length - jws.length())), spki))
+        .isEqualTo(usual);
+  }
+
   private byte[] signed(Signature signer) throws GeneralSecurityException {
     signer.initSign(key);
     signer.update(DOCUMENT);
