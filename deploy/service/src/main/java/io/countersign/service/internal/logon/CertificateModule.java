@@ -88,13 +88,17 @@ record CertificateModule(List<X509Certificate> authorities, Optional<Path> crlFi
     return parameters;
   }
 
-  private static CertStore crls(Path file) throws GeneralSecurityException, IOException {
+  static CertStore crls(Path file) throws GeneralSecurityException, IOException {
     byte[] crls = TextFile.bytes(file, CRL_MAX_BYTES);
     if (crls.length > CRL_MAX_BYTES) {
       throw new IOException(file + " is larger than 8 MiB: use a CA with fewer entries");
     }
-    return store(
-        CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(crls)));
+    try {
+      return store(
+          CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(crls)));
+    } catch (StackOverflowError e) { // The JDK recurses once for each level of BER.
+      throw new IOException(file + " is not a CRL: it is nested too deeply");
+    }
   }
 
   private static CertStore store(Collection<?> known) throws GeneralSecurityException {

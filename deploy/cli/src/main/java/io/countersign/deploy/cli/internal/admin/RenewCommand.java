@@ -9,18 +9,17 @@ import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.local.RenewedTls;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.KeyProof;
+import io.countersign.protocol.internal.x509.Certificates;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -194,8 +193,8 @@ final class RenewCommand implements Callable<Integer> {
   }
 
   private static X509Certificate read(Path pem) throws IOException {
-    try (InputStream in = Files.newInputStream(pem)) {
-      return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+    try {
+      return Certificates.read(CertificateReader.read(pem).get(0));
     } catch (CertificateException e) {
       throw new CommandFailure(ExitCode.LOCAL, pem + " is not a certificate: " + e.getMessage());
     }

@@ -21,14 +21,13 @@ import io.countersign.deploy.client.internal.HeldLocation;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -309,10 +308,7 @@ public final class CardCommands {
   private static List<byte[]> chain(Path file, PublicKey key) throws IOException {
     List<byte[]> chain = CertificateReader.read(file).stream().map(Octets::toByteArray).toList();
     try {
-      PublicKey certified =
-          CertificateFactory.getInstance("X.509")
-              .generateCertificate(new ByteArrayInputStream(chain.get(0)))
-              .getPublicKey();
+      PublicKey certified = Certificates.parse(chain.get(0)).getPublicKey();
       if (!Arrays.equals(certified.getEncoded(), key.getEncoded())) {
         throw new CardException(
             file + " does not start with the certificate of this card's signature key");

@@ -61,7 +61,7 @@ public final class PublicKeyFile {
       Optional<PublicKey> usual = inUsualForm(text, rsa);
       return (RSAPublicKey)
           (usual.isPresent() ? usual.get() : rsa.generatePublic(numbers(text, bytes)));
-    } catch (GeneralSecurityException | IOException | RuntimeException e) {
+    } catch (GeneralSecurityException | IOException | RuntimeException | StackOverflowError e) {
       // The ASN.1 library throws many unchecked exception types for unexpected structures.
       String cause =
           e instanceof NoSuchAlgorithmException
@@ -95,7 +95,8 @@ public final class PublicKeyFile {
         | JOSEException
         | GeneralSecurityException
         | IOException
-        | RuntimeException notEc) {
+        | RuntimeException
+        | StackOverflowError notEc) {
       return read(file);
     }
     return read(file);
