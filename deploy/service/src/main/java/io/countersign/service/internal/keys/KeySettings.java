@@ -57,7 +57,7 @@ public record KeySettings(
   private static EngineSettings engine(String name, Section entry, Problems problems) {
     if (entry.oneOf("kind", "pkcs11", List.of("pkcs11", "software")).equals("software")) {
       Path keyFile = entry.path("key-file");
-      problems.secret("the key file of engine " + name, keyFile);
+      problems.secret("key file of engine " + name, keyFile);
       return new EngineSettings.Software(name, keyFile);
     }
     Path library = entry.path("library");
@@ -69,7 +69,7 @@ public record KeySettings(
     }
     problems.readable("the library of engine " + name, library);
     Path pinFile = entry.path("pin-file");
-    problems.secret("the PIN file of engine " + name, pinFile);
+    problems.secret("PIN file of engine " + name, pinFile);
     return new EngineSettings.Token(name, library.toAbsolutePath(), entry.text("token"), pinFile);
   }
 
