@@ -4,7 +4,19 @@ import io.countersign.deploy.fuzz.Entry;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;
 import io.countersign.deploy.fuzz.SampleKey;
+import io.countersign.protocol.internal.x509.Certificates;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.Signature;
 import java.util.Map;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.ocsp.OCSPObjectIdentifiers;
+import org.bouncycastle.asn1.ocsp.OCSPResponse;
+import org.bouncycastle.asn1.ocsp.OCSPResponseStatus;
+import org.bouncycastle.asn1.ocsp.ResponseBytes;
+import org.bouncycastle.asn1.x509.CertificateList;
 
 /** Fuzz targets for the certificate authority's client. */
 public final class CaParts {
@@ -14,22 +26,37 @@ public final class CaParts {
   public static Map<String, Entry> signed(byte[] crl, byte[] ocsp) {
     CaKey key = new CaKey("main", SampleKey.PUBLIC);
     return Map.of(
+        "signed-crl",
+        Part.of(
+                Form.OCTETS,
+                tbs ->
+                    Part.accepted(
+                        RevocationList.verified(key, signed(tbs))
+                            .map(RevocationList::entries)
+                            .isPresent()),
+                Der.of(CertificateList.getInstance(crl).getTBSCertList()))
+            .refusing(),
+        "signed-ocsp",
+        Part.of(
+                Form.OCTETS,
+                tbs ->
+                    Part.accepted(OcspResponses.verified(key, response(signed(tbs))).isPresent()),
+                OcspResponses.verified(key, ocsp).orElseThrow())
+            .refusing(),
         "crl",
-            Part.of(
-                    Form.OCTETS,
-                    der ->
-                        Part.accepted(
-                            RevocationList.verified(key, der)
-                                .map(RevocationList::entries)
-                                .isPresent()),
-                    crl)
-                .refusing(),
+        Part.of(
+                Form.OCTETS,
+                der ->
+                    Part.accepted(
+                        RevocationList.verified(key, der).map(RevocationList::entries).isPresent()),
+                crl)
+            .refusing(),
         "ocsp",
-            Part.of(
-                    Form.OCTETS,
-                    der -> Part.accepted(OcspResponses.verified(key, der).isPresent()),
-                    ocsp)
-                .refusing());
+        Part.of(
+                Form.OCTETS,
+                der -> Part.accepted(OcspResponses.verified(key, der).isPresent()),
+                ocsp)
+            .refusing());
   }
 
   public static Map<String, Entry> names() {
@@ -49,5 +76,26 @@ public final class CaParts {
                     "email:a@example.org",
                     "URI:https://example.org/a")
                 .refusing(IllegalArgumentException.class));
+  }
+
+  /** Signs the bytes as they are, even if they are not DER. */
+  private static byte[] signed(byte[] content) throws GeneralSecurityException, IOException {
+    Signature signer = Signature.getInstance("SHA256withRSA");
+    signer.initSign(SampleKey.PAIR.getPrivate());
+    signer.update(content);
+    ByteArrayOutputStream fields = new ByteArrayOutputStream();
+    fields.writeBytes(content);
+    Certificates.RS256.encodeTo(fields);
+    new DERBitString(signer.sign()).encodeTo(fields);
+    byte[] sequence = new DEROctetString(fields.toByteArray()).getEncoded();
+    sequence[0] = 0x30; // Only the tag differs.
+    return sequence;
+  }
+
+  private static byte[] response(byte[] basic) throws IOException {
+    return new OCSPResponse(
+            new OCSPResponseStatus(OCSPResponseStatus.SUCCESSFUL),
+            new ResponseBytes(OCSPObjectIdentifiers.id_pkix_ocsp_basic, new DEROctetString(basic)))
+        .getEncoded();
   }
 }

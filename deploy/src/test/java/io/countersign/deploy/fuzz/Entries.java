@@ -3,6 +3,7 @@ package io.countersign.deploy.fuzz;
 import com.nimbusds.jose.JOSEException;
 import io.countersign.client.internal.link.JoseParts;
 import io.countersign.protocol.internal.link.SuiteParts;
+import java.text.ParseException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +53,7 @@ public final class Entries {
 
   private Entries() {}
 
-  private static Map<String, Entry> linkSuites() throws JOSEException {
+  private static Map<String, Entry> linkSuites() throws JOSEException, ParseException {
     Map<String, Entry> parts = new HashMap<>(SuiteParts.parts());
     parts.putAll(JoseParts.parts());
     return parts;

@@ -8,7 +8,9 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.link.JoseParts;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.internal.backup.BackupParts;
+import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.RecordKeys;
@@ -16,11 +18,15 @@ import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Wire;
+import io.countersign.service.internal.logon.CrlParts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,6 +57,20 @@ class FindingsTest {
     assertThatThrownBy(() -> CertificateReader.read(file)).isInstanceOf(IOException.class);
     assertThatThrownBy(() -> CertificateAuthority.readCertificates(file))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void aCrlOrARecipientsKeyThatIsNestedDeeply() throws IOException {
+    assertThat(CrlParts.file(NESTED).take(NESTED)).isFalse();
+    byte[] nested = Arrays.copyOf(NESTED, 40_000);
+    String jwk =
+        "{\"kty\":\"EC\",\"crv\":\"P-256\",\"x\":\"AA\",\"y\":\"AA\",\"x5c\":[\"%s\"]}"
+            .formatted(Base64.getEncoder().encodeToString(nested));
+    for (String text : List.of(jwk, PublicKeyFile.pem("PUBLIC KEY", nested))) {
+      Path file = ScratchFile.holding(Scene.utf8(text));
+      assertThatThrownBy(() -> PublicKeyFile.readRecipient(file))
+          .isInstanceOf(CommandFailure.class);
+    }
   }
 
   @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A short {@link FuzzRun} that runs with every build. */
 class FuzzTest {
   /** The mutated inputs for each entry. */
-  private static final int INPUTS = 150;
+  private static final int INPUTS = 100;
 
   /** The size of extreme inputs; chaos-4-fuzz.sh tries them at their full size. */
   private static final int LONGEST = 4096;

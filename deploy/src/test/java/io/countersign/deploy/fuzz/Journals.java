@@ -4,10 +4,14 @@ import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.CrlAnswer;
 import io.countersign.client.internal.Answer;
 import io.countersign.coordinator.http.BodyParts;
+import io.countersign.coordinator.internal.delegation.DelegationParts;
 import io.countersign.coordinator.internal.event.EventSerializer;
 import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.token.TokenParts;
 import io.countersign.coordinator.journal.JournalParts;
 import io.countersign.coordinator.journal.internal.OfflineActorSystem;
+import io.countersign.deploy.guard.MarkParts;
+import io.countersign.deploy.local.PidParts;
 import io.countersign.device.internal.log.EventReader;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.log.LogEntry;
@@ -30,7 +34,13 @@ final class Journals {
 
   static Map<String, Entry> parts() throws IOException {
     Map<String, Entry> parts = new HashMap<>(JournalParts.parts());
-    parts.put("journal-event", events());
+    try (OfflineActorSystem system = new OfflineActorSystem()) {
+      parts.put("journal-event", events(new EventSerializer(system.get())));
+      parts.put("token-event", TokenParts.events(system.get()));
+      parts.put("delegation-event", DelegationParts.events(system.get()));
+    }
+    parts.putAll(MarkParts.parts());
+    parts.put("pid-file", PidParts.file());
     parts.put("device-event", deviceEvents());
     parts.put("wire", WireParts.messages());
     parts.put("api-body", BodyParts.bodies());
@@ -56,11 +66,7 @@ final class Journals {
     return parts;
   }
 
-  private static Part events() {
-    EventSerializer serializer;
-    try (OfflineActorSystem system = new OfflineActorSystem()) {
-      serializer = new EventSerializer(system.get());
-    }
+  private static Part events(EventSerializer serializer) {
     Octets some = Octets.of(new byte[32]);
     List<Integer> devices = List.of(1, 2);
     List<RequestEvent> all =
@@ -90,12 +96,7 @@ final class Journals {
             new RequestEvent.Unlocked(1),
             new RequestEvent.Failed("late", 1),
             new RequestEvent.Expired(1));
-    List<String> manifests = all.stream().map(serializer::manifest).toList();
-    return Part.of(
-            Form.MESSAGE,
-            input -> serializer.fromBinary(Part.rest(input), Part.selected(manifests, input)),
-            Part.numbered(all, serializer::toBinary))
-        .refusing(IllegalArgumentException.class);
+    return Part.events(serializer, all);
   }
 
   private static Part deviceEvents() {

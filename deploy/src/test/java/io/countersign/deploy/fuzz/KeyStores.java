@@ -4,6 +4,7 @@ import io.countersign.agent.internal.CardParts;
 import io.countersign.agent.internal.console.ConsoleParts;
 import io.countersign.agent.internal.delegation.DeskParts;
 import io.countersign.agent.internal.held.HeldParts;
+import io.countersign.deploy.console.internal.PageParts;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.sealed.SealedParts;
 import io.countersign.protocol.log.LogOwner;
@@ -34,6 +35,8 @@ public final class KeyStores {
     parts.putAll(ConsoleParts.of(folder.resolve("console"), log));
     parts.put("delegation-call", DeskParts.calls(folder.resolve("desk")));
     parts.put("card-file", CardParts.file());
+    parts.putAll(PageParts.parts());
+    parts.put("delegation-act", DeskParts.acts(folder.resolve("acts")));
     return parts;
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.fuzz;
 
+import io.countersign.coordinator.journal.internal.JacksonEventSerializer;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import java.io.IOException;
@@ -87,6 +88,16 @@ public record Part(
   /** Returns a part for a parser that reads only files. */
   public static Part file(Form form, Parser<Path> parser, byte[]... samples) {
     return of(form, input -> parser.parse(ScratchFile.holding(input)), samples);
+  }
+
+  /** Returns a part for a journal's events, each after a type byte that selects its manifest. */
+  public static Part events(JacksonEventSerializer serializer, List<?> all) {
+    List<String> manifests = all.stream().map(serializer::manifest).toList();
+    return of(
+            Form.MESSAGE,
+            input -> serializer.fromBinary(rest(input), selected(manifests, input)),
+            numbered(all, serializer::toBinary))
+        .refusing(IllegalArgumentException.class);
   }
 
   /** Returns this part with other documented errors. */

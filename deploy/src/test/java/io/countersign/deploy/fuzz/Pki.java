@@ -24,6 +24,7 @@ import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.logon.CrlParts;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
@@ -93,6 +94,7 @@ final class Pki {
         new HashMap<>(
             CaParts.signed(crl.getEncoded(), new OCSPRespBuilder().build(0, ocsp).getEncoded()));
     parts.putAll(CaStoreParts.of(certificate.getEncoded()));
+    parts.put("logon-crl", CrlParts.file(crl.getEncoded()));
     parts.putAll(
         toBeSigned(
             tbsCrl,

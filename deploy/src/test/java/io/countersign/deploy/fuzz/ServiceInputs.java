@@ -1,12 +1,17 @@
 package io.countersign.deploy.fuzz;
 
+import io.countersign.client.ca.internal.PkiFile;
+import io.countersign.deploy.config.BlockParts;
 import io.countersign.deploy.config.ConfigException;
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.audit.AuditSettings;
 import io.countersign.service.internal.http.CallParts;
 import io.countersign.service.internal.keys.Domain;
 import io.countersign.service.internal.keys.KeyParts;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.KeySettings;
+import io.countersign.service.internal.logon.LogonConfig;
 import io.countersign.service.internal.logon.LogonParts;
 import io.countersign.service.internal.ops.Call;
 import io.countersign.service.internal.ops.Input;
@@ -29,6 +34,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -37,6 +43,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 
 /** Fuzzes the cryptographic service: its policy, calls, protected data, logon and stores. */
 final class ServiceInputs {
@@ -67,12 +74,50 @@ final class ServiceInputs {
     parts.putAll(protectedData(OperationParts.operations(keys)));
     parts.putAll(KeyParts.of(keys));
     parts.put("call", CallParts.json());
+    parts.putAll(blocks(folder.resolve("settings")));
     parts.put("row-file", rowFile(folder));
     parts.put(
         "policy",
         Part.text(PolicyReader::parse, ExamplePolicy.text("trial", "main"), policy("A256GCM"))
             .refusing(ConfigException.class));
     return parts;
+  }
+
+  /** Returns parts for the service's blocks of node.conf. Reading them opens no connection. */
+  private static Map<String, Entry> blocks(Path folder) throws Exception {
+    Files.createDirectory(
+        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    DurableFiles.create(folder.resolve("secret"), Scene.DOCUMENT);
+    DurableFiles.create(
+        folder.resolve("ca"),
+        PkiFile.CERTIFICATE.pem(SampleKey.certificate(KeyPurposeId.id_kp_serverAuth).getEncoded()));
+    return Map.of(
+        "logon-block",
+            BlockParts.of(
+                folder,
+                "logon",
+                LogonConfig::read,
+"""
+local { users-file = secret }
+ldap { urls = ["ldaps://127.0.0.1:636"], user-base = "ou=apps,dc=example", group-base = "ou=groups,dc=example", ca-file = ca, timeout = 3s }
+radius { servers = ["127.0.0.1:1812"], secret-file = secret }
+cert { ca-file = ca, crl-file = ca }
+"""),
+        "keys-block",
+            BlockParts.of(
+                folder,
+                "keys",
+                KeySettings::read,
+"""
+cache-size = 10, refresh = 1s, built-in-engine = false
+engines = [ { name = a, kind = software, key-file = secret }, { name = b, library = ca, token = t, pin-file = secret } ]
+"""),
+        "audit-block",
+            BlockParts.of(
+                folder,
+                "audit",
+                AuditSettings::read,
+                "syslog { host = \"127.0.0.1\", port = 6514, tls = true, ca-file = ca }"));
   }
 
   private static String policy(String mechanism) {

@@ -1,5 +1,6 @@
 package io.countersign.agent.internal.delegation;
 
+import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.held.ClearKey;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.KeyStores;
@@ -8,11 +9,14 @@ import io.countersign.deploy.fuzz.People;
 import io.countersign.deploy.fuzz.Scene;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,14 +54,7 @@ public final class DeskParts implements DelegationDesk.Host {
     String certificate = made.plain("ada", "bo", Scene.NOW.plusSeconds(600));
     String statement =
         made.via(Statement.APPROVE, "ada", certificate, Scene.REQUEST, "bo").statements().get(0);
-    DeskCalls.Matter matter =
-        new DeskCalls.Matter(
-            Scene.REQUEST.jws().text(),
-            Octets.of(Scene.DOCUMENT),
-            Map.of("device-1", List.of()),
-            Map.of(),
-            60,
-            "");
+    DeskCalls.Matter matter = matter();
     List<Map.Entry<String, Object>> calls =
         List.of(
             Map.entry(DeskCalls.ACT, new DeskCalls.Act(statement, matter, DeskCalls.NO_KEY)),
@@ -78,5 +75,57 @@ public final class DeskParts implements DelegationDesk.Host {
                     }),
             Part.numbered(calls, call -> Json.write(call.getValue())))
         .upTo(DeskCalls.MAX_BYTES);
+  }
+
+  /** Returns a part for what goes with a valid statement, on a delegation that the desk holds. */
+  public static Part acts(Path folder) {
+    Ring ring = People.RING.snapshot();
+    TestDelegation made = new TestDelegation(People.CARDS, ring);
+    People.CARDS.take(
+        ring, made.addHeld(RingChange.of(ring), "gus", KeyStores.NODE, People.DEVICES));
+    // With one of two delegates, the desk checks everything and then waits, so it needs no key.
+    String certificate = made.substitution("gus", 2, Scene.NOW.plusSeconds(600), "bo", "cy");
+    new DeskFolder(folder)
+        .write(
+            Copy.of(
+                new PublicCard("gus", ring.agent("gus").orElseThrow().userKey()), certificate, ""));
+    UnaryOperator<byte[]> act =
+        Objects.requireNonNull(
+            new DelegationDesk(
+                    KeyStores.NODE, ring, folder, new DeskHistory(), new DeskParts(), Scene.CLOCK)
+                .routes()
+                .get(DeskCalls.ACT));
+    String statement =
+        made.via(Statement.APPROVE, "gus", certificate, Scene.REQUEST, "bo").statements().get(0);
+    return Part.json(
+            json -> {
+              DeskCalls.Matter matter = Json.read("fuzz", json, DeskCalls.Matter.class);
+              Part.accepted(
+                  act.apply(Json.write(new DeskCalls.Act(statement, matter, DeskCalls.NO_KEY)))
+                          .length
+                      > 0);
+            },
+            matter())
+        .upTo(DeskCalls.MAX_BYTES);
+  }
+
+  private record PublicCard(String name, RSAPublicKey publicKey) implements ApproverCard {
+    @Override
+    public byte[] sign(byte[] message) {
+      return People.CARDS.signer(name).sign(message);
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private static DeskCalls.Matter matter() {
+    return new DeskCalls.Matter(
+        Scene.REQUEST.jws().text(),
+        Octets.of(Scene.DOCUMENT),
+        Map.of("device-1", List.of()),
+        Map.of(),
+        60,
+        "");
   }
 }

@@ -174,7 +174,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
                 : Octets.of(new byte[other.digestLength()]));
   }
 
-  private static Subject subject(Posted document) {
+  static Subject subject(Posted document) {
     long size = document.count("size").orElseThrow(() -> Posted.malformed("size", "given"));
     Posted digests = new Posted(document.object().path("digests"));
     return new Subject(size, algorithm -> digest(digests, algorithm));
