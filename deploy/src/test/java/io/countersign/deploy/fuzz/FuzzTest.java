@@ -11,9 +11,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A short {@link FuzzRun} that runs with every build. */
 class FuzzTest {
   /** The mutated inputs for each entry. */
-  private static final int INPUTS = 100;
+  private static final int INPUTS = 300;
 
-  /** The size of extreme inputs; chaos-4-fuzz.sh tries them at their full size. */
+  /**
+   * The size of extreme inputs in an entry of several parts; chaos-4-fuzz.sh uses the full size.
+   */
   private static final int LONGEST = 4096;
 
   /** Never reached, so that every machine tries the same inputs. */
@@ -28,7 +30,8 @@ class FuzzTest {
   void onlyTheErrorsOfTheEntryComeOut(String name) throws IOException {
     Map<String, Entry> parts = Entries.named(name);
     for (Map.Entry<String, Entry> part : parts.entrySet()) {
-      assertThat(FuzzRun.run(part.getValue(), 1, INPUTS / parts.size(), MOST, LONGEST).faults())
+      int longest = parts.size() == 1 ? part.getValue().most() : LONGEST;
+      assertThat(FuzzRun.run(part.getValue(), 1, INPUTS / parts.size(), MOST, longest).faults())
           .as(part.getKey())
           .isEmpty();
     }
