@@ -171,7 +171,16 @@ public final class Terminal {
     return grant(
         delivery,
         Json.read("link:form", JoseSuite.openTicket(delivery.ticket(), key), Licence.class),
-        latest(delivery).map(text -> (Latest) Statement.unverified(text)));
+        latest(delivery).map(Terminal::unverifiedLatest));
+  }
+
+  private static Latest unverifiedLatest(String text) {
+    if (Statement.unverified(text) instanceof Latest latest) {
+      return latest;
+    }
+    throw new LinkException(
+        "link:form",
+        "the delivery has a licence in place of its latest statement: tell the service's operator");
   }
 
   private static Optional<String> latest(Delivery delivery) {
