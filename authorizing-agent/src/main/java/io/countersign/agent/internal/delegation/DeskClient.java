@@ -86,6 +86,11 @@ public record DeskClient(Ring ring, String node, Transport transport) {
               .orElseThrow(() -> notShared(card.name(), principal));
       try {
         key = SealedBox.seal(wanted.recipient(), context, kek);
+      } catch (IllegalArgumentException notAPoint) {
+        throw new EvidenceException(
+            "delegation:node",
+            "node %s sent a one-time key that is not a point on P-256: tell its operator"
+                .formatted(node));
       } finally {
         Arrays.fill(kek, (byte) 0);
       }
