@@ -1,9 +1,9 @@
 package io.countersign.deploy.fuzz;
 
-import com.nimbusds.jose.JOSEException;
+import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
+import io.countersign.protocol.internal.link.LayerParts;
 import io.countersign.protocol.internal.link.SuiteParts;
-import java.text.ParseException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -53,9 +53,11 @@ public final class Entries {
 
   private Entries() {}
 
-  private static Map<String, Entry> linkSuites() throws JOSEException, ParseException {
+  private static Map<String, Entry> linkSuites() throws Exception {
     Map<String, Entry> parts = new HashMap<>(SuiteParts.parts());
+    parts.putAll(LayerParts.parts());
     parts.putAll(JoseParts.parts());
+    parts.putAll(DeliveryParts.parts());
     return parts;
   }
 

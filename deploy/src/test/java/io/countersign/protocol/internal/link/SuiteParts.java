@@ -41,8 +41,6 @@ public final class SuiteParts {
       }
     }
     return Map.of(
-        "suite-signed",
-        signed(fleet, all),
         "suite-request",
         Part.of(
                 Form.OCTETS,
@@ -61,37 +59,5 @@ public final class SuiteParts {
                 input -> Part.selected(all, input).step().receive(Part.rest(input), NOW),
                 Part.numbered(all, one -> one.reply().toByteArray()))
             .refusing(LinkException.class));
-  }
-
-  /** Returns a part for the fields that a terminal signs in a request of a two-way suite. */
-  private static Part signed(Fleet fleet, List<Exchange> all) {
-    List<Exchange> twoWay =
-        all.stream().filter(one -> one.suite().mechanism() instanceof TwoWay).toList();
-    return Part.of(
-            Form.OCTETS,
-            input -> {
-              Suite suite = Part.selected(twoWay, input).suite();
-              Context context = new Context(suite, PRODUCT, fleet.random);
-              byte[] fields = Part.rest(input);
-              byte[] signed =
-                  Fields.encode(
-                      fields, Fleet.ALICE.key().sign(context.frame(Context.REQUEST, fields)));
-              new Fleet()
-                  .answer(
-                      fleet.server(Fleet.SERVICE),
-                      suite,
-                      context.frame(Context.REQUEST, Fleet.ALICE.encodedChain(), signed),
-                      NOW);
-            },
-            Part.numbered(
-                twoWay,
-                one -> {
-                  Fields request =
-                      new Context(one.suite(), PRODUCT, fleet.random)
-                          .read(Context.REQUEST, one.step().message(), 2);
-                  request.next();
-                  return Fields.of(request.next(), 2).next();
-                }))
-        .refusing(LinkException.class);
   }
 }
