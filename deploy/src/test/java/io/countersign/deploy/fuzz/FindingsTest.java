@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.agent.internal.delegation.RoleParts;
 import io.countersign.client.FormatException;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.internal.formats.FormatVerifier;
+import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.internal.backup.BackupParts;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -77,6 +81,24 @@ class FindingsTest {
   void aDeliveryWithoutAnAlgorithm() throws Exception {
     assertThat(JoseParts.parts().get("jose-delivery").take(Scene.utf8("{\"enc\":\"A256GCM\"}")))
         .isFalse();
+  }
+
+  @Test
+  void aTicketWhoseLatestStatementIsALicence() throws Exception {
+    Entry reply = Objects.requireNonNull(DeliveryParts.parts().get("jose-reply"));
+    ObjectNode delivery = Json.read("test", Part.rest(reply.samples().get(0)), ObjectNode.class);
+    delivery.set("latest", delivery.get("licence"));
+    assertThat(reply.take(Part.typed(1, Json.write(delivery)))).isFalse();
+  }
+
+  @Test
+  void aDeskWhoseOneTimeKeyIsNotAPoint() throws IOException {
+    Map<String, Entry> parts = RoleParts.of(ScratchFile.folder("not-a-point"), "");
+    Part answer = (Part) Objects.requireNonNull(parts.get("delegation-answer"));
+    byte[] damaged = edited(answer, "\"recipient\":\"MFkw", "\"recipient\":\"");
+    assertThatThrownBy(() -> answer.parser().parse(damaged))
+        .isInstanceOf(EvidenceException.class)
+        .hasMessageContaining("node agents-1 sent a one-time key that is not a point");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.countersign.deploy.fuzz;
 import io.countersign.agent.internal.CardParts;
 import io.countersign.agent.internal.console.ConsoleParts;
 import io.countersign.agent.internal.delegation.DeskParts;
+import io.countersign.agent.internal.delegation.RoleParts;
 import io.countersign.agent.internal.held.HeldParts;
 import io.countersign.deploy.console.internal.PageParts;
 import io.countersign.protocol.evidence.Ring;
@@ -37,6 +38,9 @@ public final class KeyStores {
     parts.put("card-file", CardParts.file());
     parts.putAll(PageParts.parts());
     parts.put("delegation-act", DeskParts.acts(folder.resolve("acts")));
+    Offers offers = new Offers();
+    parts.putAll(offers.parts());
+    parts.putAll(RoleParts.of(folder.resolve("roles"), offers.good()));
     return parts;
   }
 }
