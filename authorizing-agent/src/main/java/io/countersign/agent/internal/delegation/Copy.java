@@ -2,6 +2,9 @@ package io.countersign.agent.internal.delegation;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Hex;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
@@ -35,6 +38,18 @@ record Copy(
     String ended,
     Outcome last) {
   static final int VERSION = 1;
+
+  // A file with such damage must fail as it is read, where the sweep can skip it.
+  Copy {
+    Name.require("principal", principal);
+    if (!Hex.spells(serial, 16)) {
+      throw new EvidenceException(
+          "delegation:stored", "a copy's serial must be 16 bytes in lower-case hex");
+    }
+    if (!certificate.isEmpty()) {
+      DelegationCertificate unused = DelegationCertificate.read(certificate);
+    }
+  }
 
   /**
    * @param boxes the key-encrypting key, encrypted to each delegate's card

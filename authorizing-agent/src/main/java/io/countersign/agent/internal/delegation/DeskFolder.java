@@ -43,8 +43,13 @@ final class DeskFolder {
   }
 
   Ballot ballot(Copy copy, SignedRequest signed) {
-    return read(ballotFile(copy, signed.id().hex()), Ballot.class)
-        .orElseGet(() -> Ballot.empty(signed));
+    Path file = ballotFile(copy, signed.id().hex());
+    Ballot ballot = read(file, Ballot.class).orElseGet(() -> Ballot.empty(signed));
+    if (!ballot.request().equals(signed.id().hex())) {
+      throw new EvidenceException(
+          CHECK, file.getFileName() + " is damaged: it names another request. Submit a new one");
+    }
+    return ballot;
   }
 
   void write(Copy copy) {
