@@ -6,6 +6,7 @@ import io.countersign.device.internal.ledger.ConfigCommitment;
 import io.countersign.device.internal.ledger.GrantSlots;
 import io.countersign.device.internal.ledger.OpenRequest;
 import io.countersign.device.internal.ledger.Vetoes;
+import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.log.LatestRecords;
@@ -148,7 +149,7 @@ public final class LedgerSnapshot implements LogMemory {
   private static GrantSlots.Held slots(LogRecord record) {
     Octets page = Octets.of(Base64.getDecoder().decode(record.text(DOCUMENTS)));
     return new GrantSlots.Held(
-        Octets.ofHex(record.request().orElse("")),
+        id(record.request().orElse("")),
         record.number("mandateEnd"),
         Math.toIntExact(record.number("slots")),
         Map.of(Math.toIntExact(record.number("page")), page));
@@ -167,7 +168,14 @@ public final class LedgerSnapshot implements LogMemory {
     if (parts.length != 3) {
       throw new IllegalArgumentException("a veto lacks its request, expiry or person");
     }
-    return new Vetoes.Veto(Octets.ofHex(parts[0]), parts[2], Long.parseLong(parts[1]));
+    return new Vetoes.Veto(id(parts[0]), parts[2], Long.parseLong(parts[1]));
+  }
+
+  private static Octets id(String hex) {
+    if (!Hex.spells(hex, 32)) {
+      throw new IllegalArgumentException("an id is not 32 bytes in lower-case hex");
+    }
+    return Octets.ofHex(hex);
   }
 
   private static LogEntry finished(Octets piece) {
@@ -226,7 +234,7 @@ public final class LedgerSnapshot implements LogMemory {
     if (record.has(SIGNED)) {
       return before.with(
           new OpenRequest(
-              Octets.ofHex(record.request().orElse("")),
+              id(record.request().orElse("")),
               Json.read(
                   "request",
                   record.text(SIGNED).getBytes(StandardCharsets.UTF_8),
