@@ -2,6 +2,7 @@ package io.countersign.deploy.guard;
 
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -41,7 +42,7 @@ final class CounterReservation {
       return new CounterReservation(file, Long.parseLong(Files.readString(file).strip()));
     } catch (NoSuchFileException e) {
       return new CounterReservation(file, 0);
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException | CharacterCodingException e) {
       throw new IOException(
           file + " does not contain a number: check this machine's clock, then delete the file", e);
     }

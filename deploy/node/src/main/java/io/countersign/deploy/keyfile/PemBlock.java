@@ -41,7 +41,7 @@ final class PemBlock {
         throw damaged();
       }
       String label = new String(file, from, to - from, StandardCharsets.US_ASCII);
-      int end = indexOf(file, ascii("-----END " + label + "-----"), to);
+      int end = indexOf(file, ascii("-----END " + label + "-----"), to + DASHES.length);
       if (end < 0) {
         throw damaged();
       }
