@@ -5,6 +5,7 @@ import io.countersign.agent.internal.CardLocation;
 import io.countersign.client.ca.CaParts;
 import io.countersign.client.ca.internal.Serials;
 import io.countersign.client.internal.CallProof;
+import io.countersign.client.internal.jca.ProviderParts;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.MachineRule;
@@ -64,6 +65,7 @@ final class Arguments {
         "purposes",
         Part.text(Purposes::ofField, "document", Purposes.of(List.of("x509", "crl")).field())
             .refusing(IllegalArgumentException.class));
+    parts.put("jca-argument", ProviderParts.argument());
     parts.put("name", Part.text(text -> Name.require("key", text), "main-2"));
     parts.put(
         "name-pattern",

@@ -2,6 +2,7 @@ package io.countersign.deploy.fuzz;
 
 import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
+import io.countersign.client.internal.link.MirrorParts;
 import io.countersign.protocol.internal.link.LayerParts;
 import io.countersign.protocol.internal.link.SuiteParts;
 import java.util.HashMap;
@@ -31,7 +32,6 @@ public final class Entries {
     single("links", Links::new);
     single("logs", NodeLogs::new);
     single("messages", Messages::new);
-    single("parcels", Parcels::new);
     single("plans", Plans::new);
     single("requests", Requests::new);
     single("ring-records", RingRecords::new);
@@ -42,6 +42,7 @@ public final class Entries {
     ALL.put("journals", Journals::parts);
     ALL.put("key-stores", KeyStores::parts);
     ALL.put("link-suites", Entries::linkSuites);
+    ALL.put("parcels", Parcels::parts);
     ALL.put("pki", Pki::parts);
     ALL.put("records-v3", Records::parts);
     ALL.put("releases", Releases::parts);
@@ -58,6 +59,7 @@ public final class Entries {
     parts.putAll(LayerParts.parts());
     parts.putAll(JoseParts.parts());
     parts.putAll(DeliveryParts.parts());
+    parts.putAll(MirrorParts.parts());
     return parts;
   }
 

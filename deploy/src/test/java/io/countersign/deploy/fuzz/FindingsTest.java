@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.agent.internal.delegation.DeskParts;
 import io.countersign.agent.internal.delegation.RoleParts;
 import io.countersign.client.FormatException;
 import io.countersign.client.ca.CertificateAuthority;
@@ -15,10 +16,13 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.internal.backup.BackupParts;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.config.internal.CertificateReader;
+import io.countersign.deploy.guard.MarkParts;
+import io.countersign.deploy.keyfile.RsaKeyFile;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Wire;
@@ -99,6 +103,52 @@ class FindingsTest {
     assertThatThrownBy(() -> answer.parser().parse(damaged))
         .isInstanceOf(EvidenceException.class)
         .hasMessageContaining("node agents-1 sent a one-time key that is not a point");
+  }
+
+  @Test
+  void aDesksFileWithAFieldOutOfRange() throws IOException {
+    Map<String, Entry> parts = DeskParts.acts(ScratchFile.folder("damaged-desk"));
+    Part copy = (Part) Objects.requireNonNull(parts.get("delegation-copy"));
+    Part ballot = (Part) Objects.requireNonNull(parts.get("delegation-ballot"));
+    // Each of these parts also requires that the desk's sweep survives the file.
+    for (String field : List.of("principal", "serial", "certificate")) {
+      String start = "\"" + field + "\":\"";
+      assertThat(copy.take(edited(copy, start, start + "!".repeat(70_000)))).as(field).isFalse();
+    }
+    byte[] other = edited(ballot, "\"request\":\"", "\"request\":\"\\u0000");
+    assertThatThrownBy(() -> ballot.parser().parse(other))
+        .isInstanceOf(EvidenceException.class)
+        .hasMessageContaining(".ballot is damaged");
+  }
+
+  @Test
+  void aSnapshotWithAShortId() throws IOException {
+    Part snapshot = Journals.deviceSnapshots();
+    for (byte[] sample : snapshot.samples()) {
+      String line = new String(sample, StandardCharsets.UTF_8);
+      if (line.contains("vetoes")) {
+        assertThat(snapshot.take(Scene.utf8(line.replace("ab".repeat(32), "ab")))).isFalse();
+      } else if (line.contains("slots") || line.contains("upTo")) {
+        String id = Scene.REQUEST.id().hex();
+        assertThat(snapshot.take(Scene.utf8(line.replace(id, id.substring(0, 2))))).isFalse();
+      }
+    }
+  }
+
+  @Test
+  void aPemBlockWhoseTwoLinesShareTheirDashes() throws IOException {
+    Path file = ScratchFile.holding(Scene.utf8("-----BEGIN PRIVATE KEY-----END PRIVATE KEY-----"));
+    assertThatThrownBy(() -> RsaKeyFile.read(file, Optional.empty()))
+        .isInstanceOf(CheckFailed.class)
+        .hasMessageContaining("damaged or not a key file");
+  }
+
+  @Test
+  void aCounterFileThatIsNotText() throws IOException {
+    Part counters = (Part) Objects.requireNonNull(MarkParts.parts().get("counter-file"));
+    assertThatThrownBy(() -> counters.parser().parse(new byte[] {(byte) 0xff}))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("counters does not contain a number");
   }
 
   @Test

@@ -12,8 +12,12 @@ import io.countersign.coordinator.journal.JournalParts;
 import io.countersign.coordinator.journal.internal.OfflineActorSystem;
 import io.countersign.deploy.guard.MarkParts;
 import io.countersign.deploy.local.PidParts;
+import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.log.EventReader;
+import io.countersign.device.internal.log.LedgerReplay;
+import io.countersign.device.internal.log.LedgerSnapshot;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -42,6 +46,7 @@ final class Journals {
     parts.putAll(MarkParts.parts());
     parts.put("pid-file", PidParts.file());
     parts.put("device-event", deviceEvents());
+    parts.put("device-snapshot", deviceSnapshots());
     parts.put("wire", WireParts.messages());
     parts.put("api-body", BodyParts.bodies());
     parts.put(
@@ -97,6 +102,47 @@ final class Journals {
             new RequestEvent.Failed("late", 1),
             new RequestEvent.Expired(1));
     return Part.events(serializer, all);
+  }
+
+  /** Returns a part for an entry of a ledger's snapshot, which follows one entry of each form. */
+  static Part deviceSnapshots() {
+    String id = Scene.REQUEST.id().hex();
+    String hash = "ab".repeat(32);
+    long end = Scene.REQUEST.request().notAfter();
+    String signed = new String(Json.write(Scene.REQUEST.request()), StandardCharsets.UTF_8);
+    List<Map<String, Object>> bodies =
+        List.of(
+            Map.of("forgottenUntil", 1),
+            Map.of("finished", Scene.base64(new byte[32])),
+            Map.of("vetoes", List.of(hash + ":1:ada", "ac".repeat(32) + ":" + end + ":bo")),
+            Map.of(
+                "slots", 1, "mandateEnd", end, "page", 0, "documents", Scene.base64(new byte[32])),
+            Map.of("signed", signed, "upTo", 1, "retired", "00200000"),
+            Map.of(
+                "record", 1, "digest", hash, "until", end, "given", true, "requests", List.of(id)));
+    List<LogRecord> good =
+        bodies.stream()
+            .map(body -> LogRecord.of(Scene.NOW, LogEntry.of(LedgerSnapshot.KIND, id, body)))
+            .toList();
+    return Part.of(
+            Form.JSON,
+            line -> {
+              LogRecord record;
+              try {
+                record = LogRecord.ofLine(new String(line, StandardCharsets.UTF_8));
+              } catch (IllegalArgumentException notALine) {
+                Part.accepted(false);
+                return;
+              }
+              Part.accepted(record.kind().equals(LedgerSnapshot.KIND));
+              LedgerReplay replay = new LedgerReplay(DeviceLimits.DEFAULT, Scene.CLOCK);
+              good.forEach(replay);
+              replay.accept(record);
+              Part.accepted(replay.memory().isPresent());
+              replay.ledger().forget(Scene.NOW).retired();
+            },
+            good.stream().map(record -> Scene.utf8(record.line())).toArray(byte[][]::new))
+        .refusing();
   }
 
   private static Part deviceEvents() {

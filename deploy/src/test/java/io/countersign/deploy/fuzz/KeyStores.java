@@ -37,7 +37,7 @@ public final class KeyStores {
     parts.put("delegation-call", DeskParts.calls(folder.resolve("desk")));
     parts.put("card-file", CardParts.file());
     parts.putAll(PageParts.parts());
-    parts.put("delegation-act", DeskParts.acts(folder.resolve("acts")));
+    parts.putAll(DeskParts.acts(folder.resolve("acts")));
     Offers offers = new Offers();
     parts.putAll(offers.parts());
     parts.putAll(RoleParts.of(folder.resolve("roles"), offers.good()));

@@ -2,12 +2,15 @@ package io.countersign.deploy.fuzz;
 
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.SessionKey;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.internal.unlock.SealedBox;
+import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockGroup;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Capsule;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.SecureRandom;
@@ -15,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Fuzzes the unlock offers that a card or a delegation desk answers when it approves. */
+/**
+ * Fuzzes the unlock offers that a card or a delegation desk answers when it approves, and the
+ * answers as the device reads them.
+ */
 final class Offers {
   private static final String DEVICE = "device-1";
   private static final String CARD = "ada";
@@ -49,6 +55,8 @@ final class Offers {
             .text(CARD)
             .sha256();
     return Map.of(
+        "answer-content",
+        answerContent(),
         "answered-offer",
         Part.of(
             Form.JSON,
@@ -64,6 +72,45 @@ final class Offers {
                 },
                 group.shares().get(index).open(card, context).orElseThrow())
             .upTo(64 * 1024));
+  }
+
+  /** Returns a part for an answer's rows, which a card of the group encrypts whatever they are. */
+  private Part answerContent() {
+    UnlockOffer offer = UnlockOffer.verified(good(), People.RING, DEVICE, TestRing.MAIN);
+    Octets request = Scene.REQUEST.id();
+    AgreementKey card = People.CARDS.agreement(CARD);
+    UnlockAnswer good = offer.answer(request, CARD, card);
+    byte[] context =
+        new Enc()
+            .text("countersign/unlock-answer")
+            .octets(request)
+            .octets(offer.id())
+            .text(CARD)
+            .sha256()
+            .toByteArray();
+    byte[] ephemeral = good.ephemeral().toByteArray();
+    byte[] sample;
+    try (SessionKey key =
+        SessionKey.fromSender(recipient, ephemeral, card.spki(), ephemeral, context)) {
+      sample = key.open(1, context, good.sealed().toByteArray()).orElseThrow();
+    }
+    return Part.of(
+            Form.OCTETS,
+            rows -> {
+              try (AgreementKey fresh = card.ephemeral();
+                  SessionKey key =
+                      SessionKey.toRecipient(
+                          fresh, card, recipient.spki(), fresh.spki(), context)) {
+                Octets sealed = Octets.of(key.seal(1, context, rows));
+                offer.verify(
+                    request,
+                    new UnlockAnswer(CARD, offer.id(), Octets.of(fresh.spki()), sealed),
+                    recipient);
+              }
+            },
+            sample)
+        .refusing(CheckFailed.class)
+        .upTo(UnlockAnswer.MAX_BYTES);
   }
 
   private String offer(List<SealedBox> shares) {

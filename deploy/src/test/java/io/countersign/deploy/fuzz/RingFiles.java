@@ -1,8 +1,10 @@
 package io.countersign.deploy.fuzz;
 
 import io.countersign.agent.CardException;
+import io.countersign.agent.PinFile;
 import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.cli.internal.backup.BackupParts;
+import io.countersign.deploy.cli.internal.card.ConsentParts;
 import io.countersign.deploy.cli.internal.member.MemberParts;
 import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.HeldFiles;
@@ -15,6 +17,7 @@ import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.deploy.config.RulesFile;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.notify.internal.WebhookSecret;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.testing.TestRing;
@@ -72,6 +75,12 @@ final class RingFiles {
             },
             connection));
     parts.put("notify", settings(NotifyConfig::read, NOTIFY));
+    parts.put("unlock-consents", ConsentParts.file());
+    parts.put(
+        "pin-file",
+        Part.file(Form.TEXT, PinFile::read, Scene.utf8("123456\r\n"))
+            .refusing(CardException.class));
+    parts.put("webhook-secret", webhookSecret());
     parts.put("rules", settings(RulesFile::read, RULES));
     parts.put(
         "further-keys",
@@ -107,6 +116,21 @@ final class RingFiles {
                         + "\na line\n"))
             .refusing(EvidenceException.class, IOException.class));
     return parts;
+  }
+
+  private static Part webhookSecret() throws IOException {
+    Path folder = ScratchFile.folder("webhook");
+    ScratchFile.remove(folder);
+    WebhookSecret.of(folder);
+    Path file = folder.resolve("webhook.secret");
+    return Part.of(
+            Form.TEXT,
+            bytes -> {
+              Files.write(file, bytes);
+              WebhookSecret.of(folder);
+            },
+            Files.readAllBytes(file))
+        .refusing(IOException.class);
   }
 
   private static Part settings(Part.Parser<Path> parser, String sample) {

@@ -6,8 +6,10 @@ import io.countersign.deploy.config.ConfigException;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.audit.AuditSettings;
+import io.countersign.service.internal.audit.SegmentParts;
 import io.countersign.service.internal.http.CallParts;
 import io.countersign.service.internal.keys.Domain;
+import io.countersign.service.internal.keys.KeyException;
 import io.countersign.service.internal.keys.KeyParts;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.KeySettings;
@@ -76,6 +78,8 @@ final class ServiceInputs {
     parts.put("call", CallParts.json());
     parts.putAll(blocks(folder.resolve("settings")));
     parts.put("row-file", rowFile(folder));
+    parts.put("sealed-row", sealedRow(keys, storage));
+    parts.put("audit-file", SegmentParts.file(folder.resolve("audit")));
     parts.put(
         "policy",
         Part.text(PolicyReader::parse, ExamplePolicy.text("trial", "main"), policy("A256GCM"))
@@ -212,6 +216,21 @@ engines = [ { name = a, kind = software, key-file = secret }, { name = b, librar
             },
             Arrays.copyOf(sealed.toByteArray(), 1024))
         .refusing();
+  }
+
+  /** Returns a part for an encrypted row as the store returns it. */
+  private static Part sealedRow(KeyServer keys, Storage storage) {
+    String name = "state/fuzz/row";
+    Storage sealed = keys.rows("fuzz");
+    Part.accepted(sealed.put("row", 0, Scene.DOCUMENT));
+    return Part.of(
+            Form.OCTETS,
+            bytes -> {
+              Part.same(true, storage.delete(name, 1) && storage.put(name, 0, bytes));
+              Part.accepted(sealed.get("row").isPresent());
+            },
+            storage.get(name).orElseThrow().value().toByteArray())
+        .refusing(KeyException.class);
   }
 
   private static Part rowFile(Path store) throws IOException {

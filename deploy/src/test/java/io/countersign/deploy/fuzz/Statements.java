@@ -20,6 +20,7 @@ import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.guard.SatelliteOrder;
 import io.countersign.protocol.guard.SatelliteReceipt;
 import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.offline.ReleaseParts;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
@@ -44,6 +45,7 @@ final class Statements {
     TestMandates mandates = new TestMandates(Scene.MEMORY, Scene.NOW);
     Mandate grant = mandates.grant(5);
     parts.put("batch", mandate(mandates, Batch.PURPOSE, mandates.batch("a", "b")));
+    parts.put("release-line", ReleaseParts.line());
     parts.put("grant", mandate(mandates, Grant.PURPOSE, grant));
     parts.put(
         "mandate-end",

@@ -11,7 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Fuzzes a guarded device's mark: the file, and its payload under the device's signature. */
+/**
+ * Fuzzes a guarded device's mark (the file, and its payload under the device's signature) and a
+ * heartbeat source's counter file.
+ */
 public final class MarkParts {
   private static final String DEVICE = "device-1";
 
@@ -31,6 +34,15 @@ public final class MarkParts {
             new MarkFile.Payload(
                 1, DEVICE, "boot", 1, 2, 3, Map.of("agents-1", 4L), false, 5, 6, false));
     return Map.of(
+        "counter-file",
+        Part.of(
+                Form.TEXT,
+                bytes -> {
+                  Files.write(folder.resolve("counters"), bytes);
+                  CounterReservation.beside(folder.resolve("log"));
+                },
+                Scene.utf8("2000000000000\n"))
+            .refusing(IOException.class),
         "mark",
         signed.refusing(IOException.class),
         "mark-file",

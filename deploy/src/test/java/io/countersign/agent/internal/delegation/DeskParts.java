@@ -1,12 +1,16 @@
 package io.countersign.agent.internal.delegation;
 
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.held.ClearKey;
+import io.countersign.deploy.fuzz.Entry;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.KeyStores;
 import io.countersign.deploy.fuzz.Part;
 import io.countersign.deploy.fuzz.People;
 import io.countersign.deploy.fuzz.Scene;
+import io.countersign.deploy.fuzz.ScratchFile;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -15,14 +19,18 @@ import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.interfaces.RSAPublicKey;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
-/** The fuzz target for the calls to a node's delegation desk. */
+/** Fuzz targets for the calls to a node's delegation desk, and for its files. */
 public final class DeskParts implements DelegationDesk.Host {
   private DeskParts() {}
 
@@ -77,8 +85,11 @@ public final class DeskParts implements DelegationDesk.Host {
         .upTo(DeskCalls.MAX_BYTES);
   }
 
-  /** Returns a part for what goes with a valid statement, on a delegation that the desk holds. */
-  public static Part acts(Path folder) {
+  /**
+   * Returns parts for what goes with a valid statement, on a delegation that the desk holds, and
+   * for that delegation's files.
+   */
+  public static Map<String, Entry> acts(Path folder) throws IOException {
     Ring ring = People.RING.snapshot();
     TestDelegation made = new TestDelegation(People.CARDS, ring);
     People.CARDS.take(
@@ -97,16 +108,73 @@ public final class DeskParts implements DelegationDesk.Host {
                 .get(DeskCalls.ACT));
     String statement =
         made.via(Statement.APPROVE, "gus", certificate, Scene.REQUEST, "bo").statements().get(0);
-    return Part.json(
-            json -> {
-              DeskCalls.Matter matter = Json.read("fuzz", json, DeskCalls.Matter.class);
-              Part.accepted(
-                  act.apply(Json.write(new DeskCalls.Act(statement, matter, DeskCalls.NO_KEY)))
-                          .length
-                      > 0);
-            },
-            matter())
-        .upTo(DeskCalls.MAX_BYTES);
+    byte[] call = Json.write(new DeskCalls.Act(statement, matter(), DeskCalls.NO_KEY));
+    Part.accepted(act.apply(call).length > 0); // Writes the ballot.
+    Map<String, Entry> parts =
+        files("delegation", folder, ring, desk -> Part.accepted(act(desk, call).length > 0));
+    parts.put(
+        "delegation-act",
+        Part.json(
+                json -> {
+                  DeskCalls.Matter matter = Json.read("fuzz", json, DeskCalls.Matter.class);
+                  Part.accepted(
+                      act.apply(Json.write(new DeskCalls.Act(statement, matter, DeskCalls.NO_KEY)))
+                              .length
+                          > 0);
+                },
+                matter())
+            .upTo(DeskCalls.MAX_BYTES));
+    return parts;
+  }
+
+  private static byte[] act(DelegationDesk desk, byte[] call) {
+    return Objects.requireNonNull(desk.routes().get(DeskCalls.ACT)).apply(call);
+  }
+
+  /**
+   * Returns a part for each of the two files in a desk's folder, a copy and its ballot. A new desk
+   * starts with that file replaced, serves a call, and sweeps, which no damaged file may stop.
+   */
+  static Map<String, Entry> files(
+      String prefix, Path source, Ring ring, Part.Parser<DelegationDesk> call) throws IOException {
+    Map<String, byte[]> good = new HashMap<>();
+    try (Stream<Path> files = Files.list(source)) {
+      for (Path file : files.toList()) {
+        good.put(file.toFile().getName(), Files.readAllBytes(file));
+      }
+    }
+    Part.same(2, good.size());
+    Path folder = source.resolveSibling(prefix + "-files");
+    Map<String, Entry> parts = new HashMap<>();
+    good.forEach(
+        (name, sample) ->
+            parts.put(
+                prefix + "-" + name.substring(name.lastIndexOf('.') + 1),
+                Part.of(
+                    Form.JSON,
+                    content -> {
+                      ScratchFile.remove(folder);
+                      Files.createDirectories(folder);
+                      for (Map.Entry<String, byte[]> file : good.entrySet()) {
+                        Files.write(folder.resolve(file.getKey()), file.getValue());
+                      }
+                      Files.write(folder.resolve(name), content);
+                      serve(folder, ring, call);
+                    },
+                    sample)));
+    return parts;
+  }
+
+  private static void serve(Path folder, Ring ring, Part.Parser<DelegationDesk> call)
+      throws Exception {
+    DelegationDesk desk =
+        new DelegationDesk(
+            KeyStores.NODE, ring, folder, new DeskHistory(), new DeskParts(), Scene.CLOCK);
+    try {
+      call.parse(desk);
+    } finally {
+      assertThatNoException().as("the sweep").isThrownBy(desk::sweep);
+    }
   }
 
   private record PublicCard(String name, RSAPublicKey publicKey) implements ApproverCard {

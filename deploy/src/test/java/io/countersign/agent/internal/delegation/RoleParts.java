@@ -26,6 +26,7 @@ import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -33,9 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Fuzz targets for a delegation desk's steps that use a key, and for the desk's answers. */
+/** Fuzz targets for a delegation desk's steps that use a key, a role's files, and the answers. */
 public final class RoleParts implements DelegationDesk.Host {
   private static final String ROLE = "duty";
   private static final NewRole NEW_ROLE =
@@ -57,15 +59,18 @@ public final class RoleParts implements DelegationDesk.Host {
   /**
    * @param offer a valid unlock offer of {@code device-1}
    */
-  public static Map<String, Entry> of(Path folder, String offer) {
+  public static Map<String, Entry> of(Path folder, String offer) throws IOException {
     RoleParts parts = new RoleParts(folder);
     DelegationDesk desk = parts.desk(parts.ring, folder.resolve("held"));
     parts.enrol(call(desk, DeskCalls.ROLE, NEW_ROLE, DeskCalls.RoleKey.class).enrolment());
-    return Map.of(
-        "delegation-role", parts.roles(),
-        "delegation-key", parts.keys(desk),
-        "delegation-sign", parts.signing(desk, offer),
-        "delegation-answer", parts.answers());
+    Map<String, Entry> all = parts.files();
+    all.putAll(
+        Map.of(
+            "delegation-role", parts.roles(),
+            "delegation-key", parts.keys(desk),
+            "delegation-sign", parts.signing(desk, offer),
+            "delegation-answer", parts.answers()));
+    return all;
   }
 
   @Override
@@ -165,6 +170,39 @@ public final class RoleParts implements DelegationDesk.Host {
             },
             Part.numbered(statements, either -> Json.write(good)))
         .upTo(DeskCalls.MAX_BYTES);
+  }
+
+  /** Returns parts for a role's files, on which a holder's approval makes the key sign. */
+  private Map<String, Entry> files() throws IOException {
+    Path source = folder.resolve("used");
+    new DeskFolder(source)
+        .write(
+            new DeskFolder(folder.resolve("held")).copy(DeskCalls.copyId(ROLE, "")).orElseThrow());
+    String statement =
+        new TestDelegation(People.CARDS, ring)
+            .via(Statement.APPROVE, ROLE, "", Scene.REQUEST, "bo")
+            .statements()
+            .get(0);
+    Matter matter =
+        new Matter(
+            Scene.REQUEST.jws().text(),
+            Octets.of(Scene.DOCUMENT),
+            Map.of("device-1", List.of()),
+            Map.of(),
+            60,
+            "");
+    Consumer<DelegationDesk> approve =
+        desk -> {
+          Outcome outcome =
+              supplying(
+                  desk,
+                  DeskCalls.ACT,
+                  key -> new DeskCalls.Act(statement, matter, key),
+                  box -> box.open(People.CARDS.agreement("bo"), context).orElse(new byte[32]));
+          Part.accepted(!outcome.signed().isEmpty());
+        };
+    approve.accept(desk(ring, source)); // Writes the ballot.
+    return DeskParts.files("role", source, ring, approve::accept);
   }
 
   /** Returns a part for the first answer that a holder gets from a desk. */
