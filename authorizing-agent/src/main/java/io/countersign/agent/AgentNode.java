@@ -127,6 +127,7 @@ public final class AgentNode {
       InboundBudget inbound) {
     this.inbound = inbound;
     this.context = context;
+    context.setLoggerName(AgentNode.class);
     this.setup = setup;
     this.hosted = hosted;
     this.endpoint = endpoint;

@@ -85,6 +85,7 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
       Counters counters,
       ActorRef<LogFailed> parent) {
     super(context);
+    context.setLoggerName(AuditWriter.class);
     this.counters = counters;
     this.setup = setup;
     this.clock = setup.clock();

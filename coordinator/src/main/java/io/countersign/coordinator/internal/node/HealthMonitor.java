@@ -137,6 +137,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
       ActorRef<SecureChannel.Message> channel,
       ActorRef<Changed> parent) {
     super(context);
+    context.setLoggerName(HealthMonitor.class);
     this.timers = timers;
     this.self = setup.name();
     this.ring = setup.ring();

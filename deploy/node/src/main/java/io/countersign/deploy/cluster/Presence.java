@@ -94,6 +94,7 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
       Runnable restart,
       Duration every) {
     super(context);
+    context.setLoggerName(Presence.class);
     this.setup = RingSetup.of(context.getSystem());
     this.cluster = Cluster.get(context.getSystem());
     this.currentContacts = currentContacts;
