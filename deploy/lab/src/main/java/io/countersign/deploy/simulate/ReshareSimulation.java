@@ -56,6 +56,7 @@ public final class ReshareSimulation {
   private @Nullable Restorer restorer;
   private @Nullable Client administrator;
   private boolean away;
+  private boolean delayed;
   private boolean named;
 
   /** The records and share files with which a run starts or ends, and the time by then. */
@@ -343,6 +344,14 @@ public final class ReshareSimulation {
     if (message instanceof ReshareMessage.Deal deal
         && headers.put(deal.epoch(), deal.header()) == null) {
       signInBothModes();
+    }
+    if (scenario == ReshareScenario.LIAR
+        && !delayed
+        && from.equals(ReshareScenario.LAST)
+        && message instanceof ReshareMessage.Joined) {
+      // If all honest devices answered before the liar, it would not be asked to deal.
+      delayed = true;
+      return true;
     }
     if (scenario == ReshareScenario.LIAR
         && from.equals(liar.name())

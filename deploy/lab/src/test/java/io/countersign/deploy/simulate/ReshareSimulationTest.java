@@ -40,4 +40,12 @@ class ReshareSimulationTest {
     assertThat(outcome.broken()).isEmpty();
     assertThat(lines).anyMatch(line -> line.contains("swa is 3-of-3"));
   }
+
+  @Test
+  void aSourceThatDealsAWrongSubShareIsNamedEvenIfItAnswersLate() {
+    Outcome outcome = ReshareSimulation.run(44, lines::add);
+
+    assertThat(outcome.broken()).isEmpty();
+    assertThat(lines).anyMatch(line -> line.endsWith("names amber"));
+  }
 }
