@@ -1,5 +1,6 @@
 package io.countersign.deploy.fuzz;
 
+import io.countersign.client.internal.link.MirrorParts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BiPredicate;
 
 /**
  * The Jazzer entry point for the entry named by {@code -Dcountersign.entry}. Any exception that
@@ -32,7 +34,8 @@ public final class JazzerTarget {
    * Writes the first inputs to the directory {@code -Dcountersign.samples}. Keys differ in each
    * process, so samples from another one would fail at their first signature.
    */
-  public static void fuzzerInitialize() throws IOException {
+  public static void fuzzerInitialize() throws IOException, ReflectiveOperationException {
+    allowOwnServers();
     Path folder = Path.of(System.getProperty("countersign.samples"));
     for (int part = 0; part < PARTS.size(); part++) {
       List<byte[]> samples = PARTS.get(part).samples();
@@ -46,6 +49,17 @@ public final class JazzerTarget {
         Files.write(folder.resolve(part + "-" + i), input);
       }
     }
+  }
+
+  /**
+   * Jazzer reports every connection as a finding, unless it is declared. This uses reflection
+   * because only the {@code fuzz} profile has Jazzer.
+   */
+  private static void allowOwnServers() throws ReflectiveOperationException {
+    BiPredicate<String, Integer> own = MirrorParts::listensAt;
+    Class.forName("com.code_intelligence.jazzer.api.BugDetectors")
+        .getMethod("allowNetworkConnections", BiPredicate.class)
+        .invoke(null, own);
   }
 
   public static void fuzzerTestOneInput(byte[] input) throws IOException {

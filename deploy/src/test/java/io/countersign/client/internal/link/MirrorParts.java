@@ -22,6 +22,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Fuzz targets for what a terminal gets over HTTP: a package's pieces, and a service's refusal.
@@ -44,6 +46,8 @@ public final class MirrorParts {
           "",
           "");
 
+  private static final Set<Integer> PORTS = ConcurrentHashMap.newKeySet();
+
   private final URI address;
   private volatile byte[] answer = new byte[0];
 
@@ -51,9 +55,15 @@ public final class MirrorParts {
     ServerSocket server =
         new ServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
     address = URI.create("http://127.0.0.1:" + server.getLocalPort());
+    PORTS.add(server.getLocalPort());
     Thread thread = new Thread(() -> serve(server), "fuzz-mirror");
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /** Returns true if the address is that of a server of this class. */
+  public static boolean listensAt(String host, int port) {
+    return (host.equals("127.0.0.1") || host.equals("localhost")) && PORTS.contains(port);
   }
 
   public static Map<String, Entry> parts() throws IOException {
