@@ -118,6 +118,26 @@ class DealerTest {
     assertThat(engine.open).isZero();
   }
 
+  @Test
+  void refusesFamiliesThatSafePrimesAreNotDealtTo() {
+    for (Set<Family> families :
+        List.of(Set.<Family>of(), Set.of(Family.PLAIN), Set.of(Family.POLYZ))) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> dealer.deal(InsecureTestPrimes.small(), new Threshold(2, 2), families))
+          .withMessage("need families add, mult or poly, got " + families);
+    }
+  }
+
+  @Test
+  void refusesPrimesForWhichTheExponentHasNoInverse() {
+    SafePrimes primes =
+        SafePrimes.of(BigInteger.valueOf(14 * 65537 + 1), BigInteger.valueOf(917591));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> dealer.deal(primes, new Threshold(2, 2), BOTH))
+        .withMessage("p or q is 1 modulo e");
+  }
+
   private Octets parallel(Dealing dealing, List<Integer> signers) {
     PublicRecord record = dealing.record(Family.ADD);
     SessionHeader header = header(record, signers);

@@ -95,4 +95,54 @@ class EncodingsTest {
     assertThatIllegalArgumentException().isThrownBy(() -> Family.fromLabel("ADD"));
     assertThatIllegalArgumentException().isThrownBy(() -> SigningMode.fromLabel(""));
   }
+
+  @Test
+  void aNumberThatDoesNotFitIsDescribedButNotPrinted() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> BigEndian.encode(BigInteger.valueOf(-1), 1))
+        .withMessage("need 0 <= value < 2^8, got a negative value");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> BigEndian.encode(BigInteger.valueOf(256), 1))
+        .withMessage("need 0 <= value < 2^8, got one of 9 bits");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> BigEndian.encode(BigInteger.ZERO, -1))
+        .withMessageEndingWith("got one of 0 bits");
+  }
+
+  @Test
+  void textEndsAtTheLastAsciiCharacter() {
+    assertThat(new Enc().text(Character.toString(0x7f)).toOctets().hex()).isEqualTo("000000017f");
+    assertThatIllegalArgumentException().isThrownBy(() -> new Enc().text(Character.toString(0x80)));
+  }
+
+  @Test
+  void octetsCompareAndHashByContent() {
+    Octets octets = Octets.ofHex("0102");
+
+    assertThat(octets)
+        .isEqualTo(Octets.ofHex("0102"))
+        .hasSameHashCodeAs(Octets.ofHex("0102"))
+        .isNotEqualTo(Octets.ofHex("0103"))
+        .doesNotHaveSameHashCodeAs(Octets.ofHex("0103"))
+        .isNotEqualTo(new Object());
+  }
+
+  @Test
+  void aSessionIdHas16To64Bytes() {
+    for (int length : new int[] {16, 64}) {
+      assertThat(new SessionId(Octets.of(new byte[length])).octets().length()).isEqualTo(length);
+    }
+    for (int length : new int[] {15, 65}) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> new SessionId(Octets.of(new byte[length])));
+    }
+  }
+
+  @Test
+  void zeroIsAValidChallengeAndResponse() {
+    PublicRecord toy = Toy.add();
+    ProofOfCorrectness zero = new ProofOfCorrectness(BigInteger.ZERO, BigInteger.ZERO);
+
+    assertThat(ProofOfCorrectness.decode(toy, zero.encode(toy))).isEqualTo(zero);
+  }
 }

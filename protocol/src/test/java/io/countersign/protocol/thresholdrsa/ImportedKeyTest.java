@@ -118,6 +118,90 @@ class ImportedKeyTest {
     assertThat(Set.of(Family.PLAIN)).noneMatch(Family::robust);
   }
 
+  @Test
+  void theWeakerPrimeDecidesTheFamiliesInEitherOrder() {
+    BigInteger safe = InsecureTestPrimes.first().p();
+    BigInteger oneModuloFour = InsecureExistingKeys.plain().getPrimeP();
+
+    assertThat(ImportedKey.of(InsecureExistingKeys.key(safe, p)).families())
+        .containsExactly(Family.ADD);
+    assertThat(ImportedKey.of(InsecureExistingKeys.key(p, safe)).families())
+        .containsExactly(Family.ADD);
+    assertThat(ImportedKey.of(InsecureExistingKeys.key(p, oneModuloFour)).families())
+        .containsExactly(Family.PLAIN);
+  }
+
+  @Test
+  void printsARefusedExponentOnlyIfItFitsALong() {
+    BigInteger n = good.getModulus();
+    BigInteger largest = BigInteger.valueOf(Long.MAX_VALUE);
+
+    assertThat(assertFails("import:exponent", () -> of(largest, n, ONE, p, q)).detail())
+        .startsWith("its public exponent is 9223372036854775807,");
+    assertThat(assertFails("import:exponent", () -> of(largest.add(ONE), n, ONE, p, q)).detail())
+        .startsWith("its public exponent is a number of 64 bits,");
+  }
+
+  @Test
+  void checksBothFactors() {
+    BigInteger n = good.getModulus();
+    BigInteger half = ONE.shiftLeft(1023).add(ONE);
+    BigInteger longer = ONE.shiftLeft(1024).add(ONE);
+
+    assertFails("import:no-primes", () -> of(E, n, ONE, ZERO, q));
+    assertFails("import:no-primes", () -> of(E, n, ONE, p, ZERO));
+    assertFails("import:prime-size", () -> of(E, half.multiply(longer), ONE, half, longer));
+    assertFails("import:prime-size", () -> of(E, half.multiply(longer), ONE, longer, half));
+    assertFails(
+        "import:prime", () -> ImportedKey.of(InsecureExistingKeys.key(p, q.add(BigInteger.TWO))));
+  }
+
+  @Test
+  void theFactorsDifferByMoreThan924Bits() {
+    BigInteger near = p.add(ONE.shiftLeft(923));
+    BigInteger far = p.add(ONE.shiftLeft(924));
+
+    assertFails("import:distance", () -> of(E, p.multiply(near), ONE, p, near));
+    // The distance passes, so a later check fails.
+    assertFails("import:private-exponent", () -> of(E, p.multiply(far), ONE, p, far));
+  }
+
+  @Test
+  void refusesNumbersThatAreCongruentButOutOfRange() {
+    BigInteger lambda = ImportedKey.lambda(p, q);
+    BigInteger negative = good.getPrivateExponent().mod(lambda).subtract(lambda);
+    BigInteger dp = good.getPrimeExponentP();
+    BigInteger dq = good.getPrimeExponentQ();
+
+    assertFails("import:private-exponent", () -> of(E, good.getModulus(), negative, p, q));
+    assertCrtRefused(dp, dq, good.getCrtCoefficient().subtract(p));
+    assertCrtRefused(dp, dq, good.getCrtCoefficient().add(p));
+  }
+
+  @Test
+  void crtParametersAreAllPresentOrAllAbsent() {
+    assertCrtRefused(good.getPrimeExponentP(), ZERO, ZERO);
+    assertCrtRefused(ZERO, good.getPrimeExponentQ(), ZERO);
+    assertCrtRefused(ZERO, ZERO, good.getCrtCoefficient());
+  }
+
+  @Test
+  void isNotDealtToNoFamily() {
+    ImportedKey key = ImportedKey.of(good);
+    Dealer dealer = new Dealer(PlainArithmetic.constant(), new SeededRandom(1));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> dealer.deal(key, new Threshold(2, 2), Set.of()))
+        .withMessageEndingWith("got []");
+  }
+
+  private void assertCrtRefused(BigInteger dp, BigInteger dq, BigInteger inverse) {
+    RSAPrivateCrtKeySpec key =
+        new RSAPrivateCrtKeySpec(
+            good.getModulus(), E, good.getPrivateExponent(), p, q, dp, dq, inverse);
+    assertFails("import:remainders", () -> ImportedKey.of(key));
+  }
+
   private static ImportedKey of(
       BigInteger e, BigInteger n, BigInteger d, BigInteger p, BigInteger q) {
     return ImportedKey.of(numbers(e, n, d, p, q));

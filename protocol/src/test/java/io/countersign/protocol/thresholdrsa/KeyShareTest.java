@@ -1,6 +1,7 @@
 package io.countersign.protocol.thresholdrsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.security.SecureRandom;
@@ -82,6 +83,58 @@ class KeyShareTest {
     assertThat(row).containsOnly(0);
     assertThat(copy).containsExactly(0, 100);
     assertThat(Arrays.equals(dealt.octets(0), row)).isTrue();
+  }
+
+  @Test
+  void adoptsLoadedSecretsOnlyForEveryRowOfAKnownDevice() {
+    List<SecretInteger> secrets =
+        List.of(
+            engine.load(octets(100), record.shareBits()),
+            engine.load(octets(50), record.shareBits()));
+
+    assertThat(KeyShare.of(record, 1, secrets).device()).isEqualTo(1);
+    assertThat(KeyShare.of(record, 3, secrets).device()).isEqualTo(3);
+    Checks.assertFails("share", () -> KeyShare.of(record, 0, secrets));
+    Checks.assertFails("share", () -> KeyShare.of(record, 4, secrets));
+    Checks.assertFails("share", () -> KeyShare.of(record, 1, secrets.subList(0, 1)));
+  }
+
+  @Test
+  void countsItsPreparedProofs() {
+    KeyShare share = Toy.share(record, 1, engine);
+    assertThat(share.preparedProofs()).isZero();
+
+    share.prepareProof(record, engine);
+
+    assertThat(share.preparedProofs()).isEqualTo(1);
+  }
+
+  @Test
+  void aShareClosedBeforeItsFirstProofPreparesNone() {
+    KeyShare share = Toy.share(record, 1, engine);
+    share.close();
+
+    assertThat(share.prepareProof(record, engine)).isFalse();
+    assertThat(engine.nonceRequests).isEmpty();
+  }
+
+  @Test
+  void closingDuringAPreparationErasesItsNonces() {
+    KeyShare share = Toy.share(record, 1, engine);
+    engine.beforeNonce = share::close;
+
+    assertThat(share.prepareProof(record, engine)).isFalse();
+    assertThat(share.preparedProofs()).isZero();
+    assertThat(engine.open).isZero();
+  }
+
+  @Test
+  void aListOfSecretsThatFailsHalfwayKeepsNone() {
+    // The third value has more than two bits.
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> SecretList.generate(3, i -> engine.load(octets(1 << i), 2)));
+
+    assertThat(engine.open).isZero();
   }
 
   private static byte[] octets(int value) {

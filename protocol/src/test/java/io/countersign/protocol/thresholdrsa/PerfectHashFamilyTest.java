@@ -1,8 +1,10 @@
 package io.countersign.protocol.thresholdrsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -86,5 +88,67 @@ class PerfectHashFamilyTest {
     Checks.assertFails("phf", () -> PerfectHashFamily.parse(all, List.of()));
     Checks.assertFails(
         "phf", () -> PerfectHashFamily.parse(new Threshold(11, 11), List.of("0123456789A")));
+  }
+
+  @Test
+  void acceptsOneTo4096Rows() {
+    Threshold both = new Threshold(2, 2);
+
+    assertThat(PerfectHashFamily.parse(both, Collections.nCopies(4096, "01")).size())
+        .isEqualTo(4096);
+    for (int count : new int[] {0, 4097}) {
+      CheckFailed failed =
+          Checks.assertFails(
+              "phf", () -> PerfectHashFamily.parse(both, Collections.nCopies(count, "01")));
+      assertThat(failed.detail()).isEqualTo("need 1 to 4096 rows, got " + count);
+    }
+  }
+
+  @Test
+  void theTableAndTheParserServeSixteenDevices() {
+    Threshold all = new Threshold(16, 16);
+
+    assertThat(PerfectHashFamily.parse(all, PhfTable.rows(all)).size()).isEqualTo(1);
+  }
+
+  @Test
+  void namesTheDevicesThatNoRowSeparates() {
+    CheckFailed failed =
+        Checks.assertFails(
+            "phf", () -> PerfectHashFamily.parse(new Threshold(2, 3), List.of("010")));
+
+    assertThat(failed.detail()).isEqualTo("no row separates devices [1, 3]");
+  }
+
+  @Test
+  void familiesAreEqualIfThresholdAndRowsAre() {
+    Threshold both = new Threshold(2, 2);
+
+    assertThat(PerfectHashFamily.parse(both, List.of("01")))
+        .isEqualTo(PerfectHashFamily.parse(both, List.of("01")))
+        .isNotEqualTo(PerfectHashFamily.parse(both, List.of("10")))
+        .isNotEqualTo(new Object());
+    assertThat(PerfectHashFamily.of(Family.POLY, both))
+        .isNotEqualTo(PerfectHashFamily.of(Family.POLY, THREE_OF_FIVE));
+  }
+
+  @Test
+  void aPolynomialHasOneUnnumberedRowThatSeparatesDistinctDevices() {
+    PerfectHashFamily family = PerfectHashFamily.parse(Family.POLY, THREE_OF_FIVE, List.of());
+
+    assertThat(family.number(0)).isEqualTo(Enc.NONE);
+    assertThat(family.number(1)).isEqualTo(1);
+    assertThat(family.separates(Enc.NONE, List.of(1, 2, 5))).isTrue();
+    assertThat(family.separates(Enc.NONE, List.of(1, 2, 2))).isFalse();
+    assertThat(family.separates(0, List.of(1, 2, 5))).isFalse();
+    Checks.assertFails(
+        "phf", () -> PerfectHashFamily.parse(Family.POLY, THREE_OF_FIVE, List.of("01201")));
+  }
+
+  @Test
+  void everySignerSetIsTriedUpToSixteenDevices() {
+    assertThat(new Threshold(2, 16).trials()).hasSize(16 * 15 / 2);
+    assertThat(new Threshold(2, 17).trials()).hasSize(17);
+    assertThatIllegalStateException().isThrownBy(() -> new Threshold(2, 17).signers());
   }
 }

@@ -24,6 +24,7 @@ final class PlainArithmetic implements SecretArithmetic {
   final List<NonceRequest> nonceRequests = new ArrayList<>();
   final Deque<BigInteger> nextNonces = new ArrayDeque<>();
   UnaryOperator<BigInteger> fault = UnaryOperator.identity();
+  Runnable beforeNonce = () -> {};
   int open;
 
   private final Random random;
@@ -70,6 +71,7 @@ final class PlainArithmetic implements SecretArithmetic {
 
   @Override
   public SecretInteger nonce(SecretInteger share, byte[] statement, int bits) {
+    beforeNonce.run();
     nonceRequests.add(
         new NonceRequest(Octets.of(Arrays.copyOf(statement, STATEMENT_OCTETS)), bits));
     BigInteger next = nextNonces.poll();

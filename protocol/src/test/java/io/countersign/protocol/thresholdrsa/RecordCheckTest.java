@@ -181,6 +181,42 @@ class RecordCheckTest {
     assertThat(ids).doesNotHaveDuplicates();
   }
 
+  @Test
+  void aRefusedConstantIsReportedWithItsAllowedValues() {
+    int part = ADD.dBits() + ReshareSizes.HIDING_BITS;
+    int most = part + ReshareSizes.bits(PerfectHashFamily.DEVICES_MAX);
+
+    assertConstants("epoch is -1", fields -> fields.epoch = -1);
+    assertConstants("delta is not 1", fields -> fields.delta = BigInteger.TWO);
+    assertConstants("delta is not n!", fields -> fields.family = Family.POLY);
+    assertConstants("dBits is 2055, need 2056", fields -> fields.dBits--);
+    assertConstants(
+        "epoch is 1, but shareBits is 2048, need " + (part + 2) + " to " + most,
+        fields -> fields.epoch = 1);
+  }
+
+  @Test
+  void refusesAChainThatLacksAStep() {
+    List<List<DealChain.Step>> rows = MULT.dealChain().orElseThrow().rows();
+    DealChain shorter = new DealChain(List.of(rows.get(0), rows.get(1).subList(0, 1)));
+
+    assertRecord(
+        "wrong number of rows or steps", MULT, fields -> fields.chain = Optional.of(shorter));
+  }
+
+  @Test
+  void recordsAreEqualIfKeyIdAndChainAre() {
+    assertThat(edited(MULT, fields -> {})).isEqualTo(MULT);
+    assertThat(edited(MULT, fields -> fields.epoch = 1)).isNotEqualTo(MULT);
+    assertThat(edited(MULT, fields -> fields.chain = Optional.empty())).isNotEqualTo(MULT);
+  }
+
+  private static void assertConstants(String detail, Consumer<Fields> edit) {
+    CheckFailed failed =
+        Checks.assertFails("record", () -> RecordCheck.constants(edited(ADD, edit)));
+    assertThat(failed.detail()).isEqualTo(detail);
+  }
+
   private static void assertRecord(String detail, PublicRecord record, Consumer<Fields> edit) {
     CheckFailed failed = Checks.assertFails("record", () -> edited(record, edit).check());
     assertThat(failed.detail()).contains(detail);

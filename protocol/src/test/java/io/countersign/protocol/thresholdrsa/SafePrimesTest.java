@@ -114,4 +114,15 @@ class SafePrimesTest {
     assertThatIllegalArgumentException().isThrownBy(() -> SafePrimes.of(p, BigInteger.valueOf(23)));
     assertThatIllegalArgumentException().isThrownBy(() -> SafePrimes.of(p, BigInteger.valueOf(53)));
   }
+
+  @Test
+  void refusalsSayWhatIsNeeded() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> SafePrimes.of(BigInteger.valueOf(53), BigInteger.valueOf(47)))
+        .withMessage("need p and q to be 3 modulo 4");
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> SafePrimes.generate(512, ModularPower.JAVA, new SeededRandom(1), 0, count -> {}))
+        .withMessageEndingWith("got 512 bits and 0 threads");
+  }
 }
