@@ -92,6 +92,19 @@ class NodeConfigReaderTest {
     }
   }
 
+  @Test
+  void refusesAnAppendedValue() throws IOException {
+    Path conf = node(GOOD);
+    Files.writeString(conf, Files.readString(conf) + "\nring += other\n");
+
+    assertThat(
+            catchThrowableOfType(ConfigException.class, () -> NodeConfigReader.read(conf))
+                .problems())
+        .singleElement()
+        .asString()
+        .contains("appends to a value with +=");
+  }
+
   private static LockOutPolicy lockOut(NodeConfig config) {
     return ((NodeConfig.DevicePart) config.part()).lockOut();
   }

@@ -67,11 +67,17 @@ public final class Hocon {
         problems.accept(
             "a value is in typographic quotation marks: write it between straight ones, \"");
       } else {
-        return ConfigFactory.parseString(
-            text,
-            ConfigParseOptions.defaults()
-                .setOriginDescription(origin)
-                .setIncluder(new NoIncludes()));
+        Config config =
+            ConfigFactory.parseString(
+                text,
+                ConfigParseOptions.defaults()
+                    .setOriginDescription(origin)
+                    .setIncluder(new NoIncludes()));
+        if (config.isResolved()) {
+          return config;
+        }
+        // This is the only substitution that is written without ${...}.
+        problems.accept("it appends to a value with +=: write the whole value with =");
       }
     } catch (com.typesafe.config.ConfigException e) {
       problems.accept(
