@@ -1,5 +1,7 @@
 package io.countersign.protocol.evidence;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.countersign.protocol.evidence.AccessPolicy.Manufacturer;
 import io.countersign.protocol.evidence.AccessPolicy.Model;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -97,6 +99,32 @@ class CardModelsTest extends PeopleRingFixture {
     refused("shows 0 certificates", change().put(newParty("vault", Role.DEVICE, "h:1")));
     take(addDevice("vault", "h:1", unit));
     refused("vault and safe are the same unit", addDevice("safe", "h:2", unit));
+  }
+
+  @Test
+  void theCardOfARevokedPersonMayGoToAnother() throws Exception {
+    KeyPair unit = pair();
+    take(add("dee", unit, KEY5, acme));
+    take(add("eve", unit, KEY5, acme).revoke("dee"));
+
+    assertThat(ring.agent("eve")).isPresent();
+  }
+
+  @Test
+  void aUnitIsTakenOnlyByItsOwnUnrevokedDevice() throws Exception {
+    String root = ring.policy().manufacturers().get(0).certificate();
+    Manufacturer maker = new Manufacturer("acme", root, List.of(), List.of(new Model("Key 5", "")));
+    take(policy(p -> p.withManufacturers(List.of(maker))));
+    KeyPair unit = pair();
+    take(addDevice("vault", "h:1", unit));
+
+    take(addDevice("safe", "h:2", pair()));
+    take(addDevice("chest", "h:3", unit).revoke("vault"));
+    take(change().put(newParty("beat", Role.HEARTBEAT, "h:4")));
+
+    assertThat(ring.policy().custody().origins())
+        .extracting(Custody.Origin::device)
+        .containsExactly("vault", "safe", "chest");
   }
 
   private RingChange addDevice(String name, String address, KeyPair unit) throws Exception {

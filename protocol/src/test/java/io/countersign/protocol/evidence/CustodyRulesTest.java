@@ -8,6 +8,9 @@ import io.countersign.protocol.evidence.Custody.Copy;
 import io.countersign.protocol.evidence.Custody.Custodian;
 import io.countersign.protocol.evidence.Custody.Restore;
 import io.countersign.protocol.evidence.Custody.Storage;
+import io.countersign.protocol.evidence.internal.ManufacturerChain;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -84,5 +87,46 @@ class CustodyRulesTest extends PeopleRingFixture {
         "no copy 'b1' of device-1",
         change().custody(c -> c.with(new Restore("r2", "device-1", "b1"))));
     refused("removes an earlier restoration", change().custody(c -> Custody.NONE));
+  }
+
+  @Test
+  void theScheduleOfADeletedKeyRestrictsNothing() {
+    handOver();
+    take(storage(MAIN, Storage.FILE, 3600));
+    refused("nobody would unlock it", storage(SWA, Storage.REQUEST, 0));
+
+    take(storage(SWA, Storage.REQUEST, 0).deleteKey(MAIN));
+
+    assertThat(ring.policy().custody().isLocked(SWA)).isTrue();
+  }
+
+  @Test
+  void aCustodianIsNeitherARevokedApproverNorOneWithoutAnEnrolment() {
+    List<String> held = KeyEpochs.keyIds(ring, "device-1");
+    Custodian kim = new Custodian("kim", freshKey());
+    refused("current, unrevoked card", copy(2, held, kim, new Custodian("agent-1-1", freshKey())));
+
+    handOver();
+    take(change().revoke("ada"));
+    Custodian ada = new Custodian("ada", Octets.of(people.agreement("ada").spki()).hex());
+    refused("current, unrevoked card", copy(2, held, kim, ada));
+  }
+
+  @Test
+  void theCertificatesOfANewDeviceAreBoundedInNumberAndLength() {
+    List<String> most = Collections.nCopies(ManufacturerChain.MAX_CHAIN, "00");
+    List<String> longest = List.of("0".repeat(Enrolment.MAX_CHARS));
+    for (List<String> chain : List.of(most, longest)) {
+      assertThat(origin(chain).configuration(now).policy().custody().origins()).hasSize(1);
+    }
+
+    refused("and at most 4", origin(Collections.nCopies(most.size() + 1, "00")));
+    refused("and at most 4", origin(List.of(longest.get(0) + "0")));
+  }
+
+  private RingChange origin(List<String> chain) {
+    return change()
+        .put(newParty("vault", Role.DEVICE, "h:1"))
+        .custody(custody -> custody.with(new Custody.Origin("vault", chain)));
   }
 }

@@ -123,6 +123,57 @@ class KeyRevisionTest {
   }
 
   @Test
+  void noKeyGainsOrLosesThePurposesUnwrapAndLicence() {
+    for (String purpose : List.of(Purposes.UNWRAP, Purposes.LICENCE)) {
+      KeyRecord record = FurtherKey.of(ring, "other", purpose).record();
+      Ring.KeySet key = new Ring.KeySet(record, before.recordId(), before.families(), false);
+
+      assertThatThrownBy(() -> revised(purpose))
+          .hasMessageContaining("gains or loses the purpose " + purpose);
+      assertThatThrownBy(() -> KeyRevision.of(key, AUTHORITY, false))
+          .hasMessageContaining("gains or loses the purpose " + purpose);
+    }
+  }
+
+  @Test
+  void noRevisionIsDraftedForADeletedKey() {
+    MADE.take(ring, RingChange.of(ring).deleteKey(TestRing.MAIN));
+
+    assertThatThrownBy(() -> KeyRevision.of(main(), AUTHORITY, false))
+        .hasMessageContaining("key main was deleted");
+  }
+
+  @Test
+  void signingAnyBytesIsAChangeThatApproversSee() {
+    Purposes document = Purposes.of(List.of(Purposes.DOCUMENT));
+    KeyRevision open = KeyRevision.of(before, document, true);
+    KeyRevision closed = KeyRevision.of(before, document, false);
+    Ring.KeySet key = new Ring.KeySet(closed.record(), before.recordId(), before.families(), false);
+
+    assertThat(open.title())
+        .isEqualTo("set the purposes of key main to document (signs any bytes)");
+    assertThat(closed.title()).isEqualTo("set the purposes of key main to document");
+    assertThat(KeyRevision.of(key, document, true).changesKey()).isTrue();
+    assertThat(KeyRevision.of(key, AUTHORITY, false).changesKey()).isTrue();
+    assertThat(KeyRevision.of(key, document, false).changesKey()).isFalse();
+  }
+
+  @Test
+  void theRequestHasTheKeysOwnHeaderAndAlgorithm() {
+    byte[] input = revision.unsigned().octets();
+    byte[] foreign = Rings.forKey(ring.swa(), KeyRecord.TYPE, revision.unsigned());
+    SigningRequest good =
+        TestPurposes.request(MADE, TestRing.MAIN, "admin", revision.title(), input, Instant.now())
+            .request();
+    SigningRequest pss = Rings.algorithm(good, SignatureAlgorithm.RSASSA_PSS_SHA384);
+
+    assertThatThrownBy(() -> KeyRevision.requireRequest(before, good, foreign))
+        .hasMessageContaining("must be signed by key main");
+    assertThatThrownBy(() -> KeyRevision.requireRequest(before, pss, input))
+        .hasMessageContaining("must be signed by key main");
+  }
+
+  @Test
   void aSecondAdminKeyCannotBeAdded() {
     RingChange change = adding(FurtherKey.of(ring, "second", "admin"));
 

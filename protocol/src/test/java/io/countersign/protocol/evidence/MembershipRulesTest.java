@@ -293,4 +293,11 @@ class MembershipRulesTest extends PeopleRingFixture {
     Jws jws = new RingForge(MADE).signed(new Configuration(ring.record(), policy).firstPayload());
     return Ring.pinned(jws.text(), jws.payloadSha256());
   }
+
+  @Test
+  void nobodyRegistersAtARevokedDevice() {
+    take(change().revoke("device-3"));
+
+    refused("it registers dee at device-3", people.add(change(), "dee", List.of("device-3")));
+  }
 }

@@ -18,6 +18,7 @@ import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +151,57 @@ class OwnerConsentTest extends PeopleRingFixture {
     take(change().custody(c -> c.with(backup("b2", TestRing.COORDINATOR))));
     Custody.Restore unrelated = new Custody.Restore("r2", TestRing.COORDINATOR, "b2");
     widens("is reshared", change().custody(c -> c.with(unrelated)).refresh(MAIN));
+  }
+
+  @Test
+  void aRestorationDoesNotCoverAnotherThreshold() {
+    own();
+    takeWithConsent(change().custody(c -> c.with(backup("b1", "device-1"))));
+    Custody.Restore restore = new Custody.Restore("r1", "device-1", "b1");
+
+    widens("for any 3 of", change().custody(c -> c.with(restore)).reshare(MAIN, 3, holders()));
+  }
+
+  @Test
+  void aPendingOrderNeedsNoSecondConsent() {
+    own();
+    takeWithConsent(change().refresh(MAIN));
+
+    assertThat(reasons(change().revoke(VISITOR))).isEmpty();
+  }
+
+  @Test
+  void anOrderLeavesAKeyWithOwnersAbleToConsent() {
+    for (String name : List.of("agent-1-1", "agent-1-2")) {
+      take(policy(p -> p.with(machine(name, rule(BOTH, List.of(), 5)))));
+    }
+    List<Custody.Holder> two = holders().subList(0, 2);
+    assertThat(reasons(change().reshare(MAIN, 2, two))).isEmpty();
+
+    take(policy(p -> p.with(new AccessPolicy.Key(MAIN, Map.of(), false, false, false, true))));
+    refused("could never consent", change().reshare(MAIN, 2, two));
+  }
+
+  @Test
+  void aFurtherMachineRuleCountsAndUnchangedRulesDoNot() {
+    MachineRule visitor = new MachineRule(List.of(VISITOR), List.of(SWA), List.of(), List.of(), 0);
+    MachineRule operator = new MachineRule(List.of(REQUESTER), BOTH, List.of(), List.of(), 0);
+    take(
+        policy(
+            p ->
+                p.with(machine("agent-1-1", visitor, operator))
+                    .with(new Requester(VISITOR, "", List.of(SWA)))));
+    take(policy(p -> p.with(new AccessPolicy.Key(MAIN, Map.of(), false, false, false, true))));
+
+    widens(
+        "other rules",
+        policy(p -> p.with(machine("agent-1-1", visitor, operator, rule(BOTH, List.of(), 5)))));
+    // No rule names both the visitor and the key.
+    assertThat(reasons(change().put(withIdentity(VISITOR, freshKey())))).isEmpty();
+  }
+
+  private List<Custody.Holder> holders() {
+    return ReshareOrder.holders(ring.configuration(), ring.key(MAIN).orElseThrow().record());
   }
 
   private void takeWithConsent(RingChange change) {
@@ -297,5 +349,25 @@ class OwnerConsentTest extends PeopleRingFixture {
     assertThatThrownBy(
             () -> ProposedRecord.check(good.request(), Octets.of(document), ring, now, true))
         .hasMessageContaining(OwnerConsent.CHECK);
+  }
+
+  @Test
+  void aConsentHasTheKeysOwnNameHeaderAndAlgorithm() {
+    own();
+    OwnerConsent asked =
+        OwnerConsent.needed(ring, change().refresh(MAIN).configuration(now)).get(0);
+    byte[] document = asked.unsigned().octets();
+    byte[] foreign = Rings.forKey(ring.swa(), OwnerConsent.TYPE, asked.unsigned());
+    Ring.KeySet key = ring.key(MAIN).orElseThrow();
+    SigningRequest good =
+        TestPurposes.request(MADE, MAIN, "admin", asked.title(), document, now).request();
+    SigningRequest pss = Rings.algorithm(good, SignatureAlgorithm.RSASSA_PSS_SHA384);
+
+    assertThatThrownBy(() -> OwnerConsent.requireRequest(ring.swa(), good, foreign))
+        .hasMessageContaining("must be that of key swa");
+    assertThatThrownBy(() -> OwnerConsent.requireRequest(key, good, foreign))
+        .hasMessageContaining("must be that of key main");
+    assertThatThrownBy(() -> OwnerConsent.requireRequest(key, pss, document))
+        .hasMessageContaining("must be that of key main");
   }
 }

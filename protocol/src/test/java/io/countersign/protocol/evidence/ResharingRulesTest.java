@@ -160,6 +160,28 @@ class ResharingRulesTest extends PeopleRingFixture {
   }
 
   @Test
+  void exactlyAThresholdOfSourcesIsEnough() {
+    handOver();
+    take(change().revoke("device-1").reshare(MAIN, 2, holders("device-2", "device-3")));
+
+    assertThat(order(MAIN).sources()).hasSize(2);
+  }
+
+  @Test
+  void aDeviceLeavesWithoutAnOrderForKeysThatAreDeletedOrNotItsOwn() {
+    handOver();
+    take(withVault());
+    take(change().leave("vault"));
+    take(
+        change()
+            .deleteKey(MAIN)
+            .reshare(SWA, 2, holders("device-2", "device-3"))
+            .leave("device-1"));
+
+    assertThat(ring.policy().custody().leaving()).containsExactly("vault", "device-1");
+  }
+
+  @Test
   void aKeyOnManyDevicesBecomesAPolynomial() {
     handOver();
     RingChange change = change();

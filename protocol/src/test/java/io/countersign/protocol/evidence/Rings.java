@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence;
 import io.countersign.protocol.evidence.RingRecord.AgentEntry;
 import io.countersign.protocol.evidence.RingRecord.PartyEntry;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -95,5 +96,28 @@ final class Rings {
         quorums,
         k.digestOnly(),
         k.imported());
+  }
+
+  static SigningRequest algorithm(SigningRequest r, SignatureAlgorithm algorithm) {
+    return new SigningRequest(
+        r.v(),
+        r.key(),
+        r.purpose(),
+        algorithm.label(),
+        r.mode(),
+        "00".repeat(algorithm.digestLength()),
+        r.size(),
+        r.name(),
+        r.form(),
+        r.requester(),
+        r.notBefore(),
+        r.notAfter(),
+        r.nonce());
+  }
+
+  /** Returns the signing input of the same payload under a header that names another key. */
+  static byte[] forKey(Ring.KeySet key, String type, Jws.Unsigned input) {
+    byte[] payload = input.with(new byte[1]).payload().toByteArray();
+    return KeySignature.unsigned(key, type, payload).octets();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
+import io.countersign.protocol.evidence.Services.Export;
 import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -149,6 +150,37 @@ class ServiceRulesTest {
     take(ring, change(s -> s.with(LIVE.withPolicy(other, 3))));
 
     refused(change(s -> s.with(LIVE)), "higher serial");
+  }
+
+  @Test
+  void anExportNeedsADomainALabelAndAVersion() {
+    refused(export(new Export("other", "key", 1, HASH, 1)), "no domain 'other'");
+    refused(export(new Export("live", "k".repeat(65), 1, HASH, 1)), "needs a label");
+    refused(export(new Export("live", "key", 0, HASH, 1)), "a version from 1");
+
+    Export export = new Export("live", "k".repeat(64), 1, HASH, 1);
+    take(ring, export(export));
+
+    assertThat(ring.services().exportsOf("live")).containsExactly(export);
+  }
+
+  @Test
+  void anExportNeedsARecipientAndAnEnd() {
+    long last = SigningRequest.LAST_SECOND;
+    String why = "needs a recipient's public key and an end";
+    refused(export(new Export("live", "key", 1, HASH.substring(2), 1)), why);
+    refused(export(new Export("live", "key", 1, HASH + "a", 1)), why);
+    refused(export(new Export("live", "key", 1, HASH, 0)), why);
+    refused(export(new Export("live", "key", 1, HASH, last + 1)), why);
+
+    Export export = new Export("live", "key", 1, HASH, last);
+    take(ring, export(export));
+
+    assertThat(ring.services().exportsOf("live")).containsExactly(export);
+  }
+
+  private RingChange export(Export export) {
+    return change(services -> services.with(export, 0));
   }
 
   @Test
