@@ -3,6 +3,8 @@ package io.countersign.protocol.evidence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.evidence.internal.ApprovalV2;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -57,6 +59,34 @@ class ApprovalTest {
     assertThatThrownBy(() -> read(text))
         .isInstanceOfSatisfying(
             EvidenceException.class, e -> assertThat(e.check()).isIn("approval", "name"));
+  }
+
+  @Test
+  void refusesAVersionBeforeTheFirst() {
+    assertThatThrownBy(() -> read(with("\"v\":1", "\"v\":0")))
+        .hasMessage("approval: version 0, this program knows 1");
+  }
+
+  @Test
+  void mayExpireInTheLastSecondOfTheYear9999() {
+    assertThat(read(with("\"expires\":2000", "\"expires\":253402300799")).expires())
+        .isEqualTo(SigningRequest.LAST_SECOND);
+  }
+
+  @Test
+  void aFieldsOwnRefusalKeepsItsCheckName() {
+    assertThatThrownBy(() -> read(with("\"amber\"", "\"Amber\"")))
+        .isInstanceOfSatisfying(
+            EvidenceException.class, e -> assertThat(e.check()).isEqualTo("name"));
+  }
+
+  @Test
+  void onlyAVersion2PayloadIsReadAsVersion2() {
+    Approval first = read(GOOD);
+    ApprovalV2 second = ApprovalV2.of(first, AgentKind.PERSON, "cd".repeat(32), Via.NONE);
+    assertThat(ApprovalV2.of(Json.write(first))).isEmpty();
+    assertThat(ApprovalV2.of(Json.write(second))).contains(second);
+    assertThat(second.approval()).isEqualTo(first);
   }
 
   private static String with(String from, String to) {

@@ -57,6 +57,26 @@ class ParserLimitsTest {
     assertThat(Json.spelled(List.of(1), "[2]".getBytes(US_ASCII))).isEqualTo(-1);
   }
 
+  /** A long value is compared in pieces, and a later piece must not make up for the first. */
+  @Test
+  void aValueIsNotSpelledByAnyOfItsTails() {
+    List<String> value = List.of("a".repeat(8_500));
+    byte[] json = Json.write(value);
+    assertThat(
+            IntStream.range(0, json.length)
+                .filter(n -> Json.spelled(value, Arrays.copyOfRange(json, n, json.length)) >= 0))
+        .containsExactly(0);
+  }
+
+  @Test
+  void aJwsMayBeExactlyAsLongAsItsLimit() {
+    Jws jws = Jws.sign("ES256", Approval.TYPE, "id", new byte[1], bytes -> new byte[1]);
+    int length = jws.text().length();
+    assertThat(Jws.parse(jws.text(), Approval.TYPE, length)).isEqualTo(jws);
+    assertThatThrownBy(() -> Jws.parse(jws.text(), Approval.TYPE, length - 1))
+        .hasMessage("jws: %d characters, at most %d", length, length - 1);
+  }
+
   @Test
   void onlyAKeysOwnRecordAndConsentTakeItsOtherAlgorithms() {
     Function<String, Jws> parsed =

@@ -512,6 +512,47 @@ class RingTest {
         });
   }
 
+  @Test
+  void refusesARecordOfAVersionBeforeTheFirst() {
+    assertThatThrownBy(() -> recordOf(0, List.of()))
+        .hasMessage("ring-record: version 0, this program knows 1");
+  }
+
+  @Test
+  void listsTheCardsOfUnrevokedAgentsOnly() {
+    RingRecord record = recordOf(1, List.of(agentFor("ada"), agentFor("bob").revokedNow()));
+    assertThat(record.cards()).isEqualTo(Map.of("ada", 2000L));
+  }
+
+  @Test
+  void grantsAndRemovesARightOnce() {
+    AgentEntry one = agentFor("ada", "main");
+    AgentEntry both = agentFor("ada", "main", "code");
+    assertThat(one.entitled("code", true)).isEqualTo(both);
+    assertThat(both.entitled("code", true)).isEqualTo(both);
+    assertThat(both.entitled("code", false)).isEqualTo(one);
+    assertThat(one.entitled("code", false)).isEqualTo(one);
+  }
+
+  @Test
+  void aKeyEntryStaysTheSameOnlyThroughDeletion() {
+    KeyEntry key = FORGE.record().keys().get(0);
+    assertThat(key.isSame(key.deletedNow())).isTrue();
+    assertThat(key.isSame(new KeyEntry("other", key.families()))).isFalse();
+    assertThat(key.isSame(new KeyEntry(key.record(), List.of()))).isFalse();
+    assertThat(key.isSame(new KeyEntry(key.record(), key.families(), List.of("00"), false)))
+        .isFalse();
+  }
+
+  private static AgentEntry agentFor(String name, String... keys) {
+    return new AgentEntry(name, "device-1", "agents-1", "00", 2000, false, List.of(keys));
+  }
+
+  private static RingRecord recordOf(int version, List<AgentEntry> agents) {
+    return new RingRecord(
+        version, "ring", 0, RingRecord.NO_PREVIOUS, 1000, List.of(), agents, List.of(), List.of());
+  }
+
   private static void assertRefused(String check, ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(

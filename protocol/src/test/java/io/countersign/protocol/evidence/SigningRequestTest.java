@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SigningRequestTest {
+  private static final Octets DOCUMENT = Octets.of("hello".getBytes(StandardCharsets.UTF_8));
   private static final String GOOD =
       """
       {"v":1,"key":"main","purpose":"document","alg":"RSASSA-PKCS1-v1_5-SHA256","mode":"any",\
@@ -122,6 +124,68 @@ class SigningRequestTest {
     assertThatCode(() -> read(with("a b.txt", "x".repeat(255)))).doesNotThrowAnyException();
     assertThatThrownBy(() -> read(with("a b.txt", "x".repeat(256))))
         .isInstanceOf(EvidenceException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"parallel", "serial", "any"})
+  void takesEveryMode(String mode) {
+    assertThat(read(with("any", mode)).mode()).isEqualTo(mode);
+  }
+
+  @Test
+  void takesAnEmptyDocument() {
+    assertThat(request("content", 0).size()).isZero();
+  }
+
+  @Test
+  void onlyADigestRequestMayLeaveItsSizeUnknown() {
+    assertThat(request("digest", SigningRequest.SIZE_UNKNOWN).size()).isEqualTo(-1);
+    assertThatThrownBy(() -> request("content", SigningRequest.SIZE_UNKNOWN))
+        .hasMessage("request: size must not be negative, got -1");
+    assertThatThrownBy(() -> request("digest", -2))
+        .hasMessage("request: size must not be negative, got -2");
+  }
+
+  @Test
+  void endsNoLaterThanTheYear9999() {
+    String late = with("\"notBefore\":1000", "\"notBefore\":253402300000");
+    assertThat(read(late.replace(":2000", ":253402300799")).notAfter())
+        .isEqualTo(SigningRequest.LAST_SECOND);
+    assertThatThrownBy(() -> read(late.replace(":2000", ":253402300800")))
+        .hasMessageStartingWith("request: validity must be");
+  }
+
+  @Test
+  void matchesADocumentByItsDigestAndByItsSizeIfKnown() {
+    Octets digest = DOCUMENT.sha256();
+    Octets other = Octets.EMPTY.sha256();
+
+    SigningRequest sized = request("digest", 5);
+    assertThat(sized.matches(5, digest)).isTrue();
+    assertThat(sized.matches(6, digest)).isFalse();
+    assertThat(sized.matches(5, other)).isFalse();
+
+    SigningRequest unsized = request("digest", SigningRequest.SIZE_UNKNOWN);
+    assertThat(unsized.matches(6, digest)).isTrue();
+    assertThat(unsized.matches(6, other)).isFalse();
+  }
+
+  @Test
+  void requiresContentOfBothTheStatedSizeAndTheStatedDigest() {
+    byte[] content = DOCUMENT.toByteArray();
+    assertThatCode(() -> request("content", 5).requireContent(content)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> request("content", 6).requireContent(content))
+        .hasMessageStartingWith("request:digest: ");
+    assertThatThrownBy(() -> request("content", 5).requireContent(new byte[5]))
+        .hasMessageStartingWith("request:digest: ");
+  }
+
+  /** Returns a request with the digest of {@link #DOCUMENT}. */
+  private static SigningRequest request(String form, long size) {
+    return read(
+        with("\"size\":5", "\"size\":" + size)
+            .replace("content", form)
+            .replace("ab".repeat(32), DOCUMENT.sha256().hex()));
   }
 
   private static String with(String from, String to) {

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.ceremony.CeremonyMessage;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.evidence.internal.DissentV2;
 import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.Versions;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.guard.SatelliteOrder;
 import io.countersign.protocol.guard.SatelliteReceipt;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -82,5 +85,40 @@ class VersionsTest {
         .isEqualTo(new Answer("a", new First(1, "b")));
     assertThatThrownBy(() -> Json.readIgnoringUnknown("api", "{}".getBytes(UTF_8), Answer.class))
         .isInstanceOf(EvidenceException.class);
+  }
+
+  @Test
+  void onlyARecordWithAnIntNamedVIsVersioned() {
+    record Counted(int count) {}
+    record Valued(String v) {}
+
+    assertThat(Versions.latest(First.class)).hasValue(1);
+    assertThat(Versions.latest(Second.class)).hasValue(2);
+    assertThat(Versions.latest(Counted.class)).isEmpty();
+    assertThat(Versions.latest(Valued.class)).isEmpty();
+    assertThat(Versions.latest(String.class)).isEmpty();
+  }
+
+  @Test
+  void anotherNumberIsNotTakenForTheVersion() {
+    assertThat(Json.version("test", "{\"size\":99,\"v\":2}".getBytes(UTF_8), 2)).isEqualTo(2);
+    assertThat(Json.version("test", "{\"size\":99}".getBytes(UTF_8), 2)).isEqualTo(1);
+  }
+
+  @Test
+  void onlyALaterVersionCallsForAnUpgrade() {
+    assertThat(Versions.unreadable(3, 2)).endsWith("upgrade Countersign on this machine");
+    assertThat(Versions.unreadable(0, 2)).isEqualTo("version 0 does not exist, the latest is 2");
+  }
+
+  @Test
+  void aDissentIsReadInTheVersionThatItStates() {
+    String hash = "ab".repeat(32);
+    Dissent first = new Dissent(1, hash, "device-1", hash, "ada", Dissent.REFUSE, "not ours", 1);
+    DissentV2 second = DissentV2.of(first, Via.NONE);
+
+    assertThat(DissentV2.of(Json.write(first))).isEmpty();
+    assertThat(DissentV2.of(Json.write(second))).contains(second);
+    assertThat(second.dissent()).isEqualTo(first);
   }
 }

@@ -57,6 +57,19 @@ class SealedEnvelopeSerializerTest {
         "envelope:size", grown(octets, octets.length - 300 + SealedEnvelope.MAX_OCTETS + 1));
   }
 
+  /** The fixed-length fields take 28 bytes. */
+  @Test
+  void saysWhatIsWrongWithAShortFrame() {
+    assertThatThrownBy(() -> SealedEnvelopeSerializer.read(Arrays.copyOf(new byte[] {2}, 27)))
+        .hasMessage("envelope:form: 27 bytes");
+    assertThatThrownBy(() -> SealedEnvelopeSerializer.read(Arrays.copyOf(new byte[] {2}, 28)))
+        .hasMessage("envelope:form: no message in 28 bytes");
+    assertThatThrownBy(() -> SealedEnvelopeSerializer.read(Arrays.copyOf(new byte[] {3}, 28)))
+        .hasMessage("envelope:form: version byte 3, want 2");
+    assertThatThrownBy(() -> SealedEnvelopeSerializer.read(Arrays.copyOf(new byte[] {2, 0, 1}, 28)))
+        .hasMessage("envelope:form: truncated after 28 bytes");
+  }
+
   @Test
   void refusesAGzipBombWithoutInflatingIt() throws IOException {
     ByteArrayOutputStream bomb = new ByteArrayOutputStream();

@@ -50,6 +50,21 @@ class WireTest {
     assertThat(Wire.decode(type, Wire.encode(message(type)))).isEqualTo(message(type));
   }
 
+  sealed interface Door {
+    record Open(String by) implements Door {}
+
+    record Shut(String by) implements Door {}
+  }
+
+  @Test
+  void readsAnEnclosedMessageAsTheCaseThatIsNamed() {
+    Octets payload = Octets.of(Wire.encode(new Door.Open("ada")));
+    assertThat(Wire.decodeCase(Door.class, "Open", payload)).isEqualTo(new Door.Open("ada"));
+    assertThat(Wire.decodeCase(Door.class, "Shut", payload)).isEqualTo(new Door.Shut("ada"));
+    assertThatThrownBy(() -> Wire.decodeCase(Door.class, "Ajar", payload))
+        .hasMessage("wire:type: unknown type 'Ajar'");
+  }
+
   /** Samples are frozen once released: a change needs a new message type. */
   @ParameterizedTest
   @MethodSource("types")
