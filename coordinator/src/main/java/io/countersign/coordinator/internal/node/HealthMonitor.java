@@ -124,6 +124,13 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   private final Map<String, Instant> working = new TreeMap<>();
 
   private Set<String> usable = Set.of();
+
+  /**
+   * True if the board has differed from {@link #usable} since the parent was notified. A request
+   * may have seen that state, so it must be woken even if the change was undone.
+   */
+  private boolean unreported;
+
   private long ticks;
   private long probe;
 
@@ -337,7 +344,9 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     Health health = answers.health();
     board.write(health);
     Set<String> usableNow = usable(health);
-    if (withProbe ? !usableNow.equals(usable) : !parties(usableNow).equals(parties(usable))) {
+    unreported |= !usableNow.equals(usable);
+    if (withProbe ? unreported : !parties(usableNow).equals(parties(usable))) {
+      unreported = false;
       logChanges(usableNow);
       usable = usableNow;
       parent.tell(new Changed());

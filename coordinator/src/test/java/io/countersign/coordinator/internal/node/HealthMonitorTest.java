@@ -76,6 +76,24 @@ class HealthMonitorTest {
     assertThat(board.latest().couldUse("device-2", "main/add")).isTrue();
   }
 
+  /** A request that arrived in between saw no usable device, and waits to be woken. */
+  @Test
+  void reportsKeysThatWentAndCameBackBetweenTwoProbes() {
+    ActorRef<HealthMonitor.Message> monitor = start();
+    arrive(monitor, "device-1");
+    guardian.expectMessageClass(HealthMonitor.Changed.class);
+    monitor.tell(new HealthMonitor.Serve());
+
+    monitor.tell(answer(2, "device-1", List.of()));
+    monitor.tell(answer(2, "device-1", List.of("main/add")));
+    monitor.tell(new HealthMonitor.Serve());
+
+    guardian.expectMessageClass(HealthMonitor.Changed.class);
+    assertThat(board.latest().couldUse("device-1", "main/add")).isTrue();
+    monitor.tell(new HealthMonitor.Serve());
+    guardian.expectNoMessage(Duration.ofMillis(100));
+  }
+
   /** It may have been restored from an old copy, and then it halts instead of answering. */
   @Test
   void aReturningDeviceIsUsedOnlyAfterItHasCheckedItsLog() {
@@ -376,12 +394,16 @@ class HealthMonitorTest {
   }
 
   private static HealthMonitor.Answered answer(String device, String key) {
+    return answer(1, device, List.of(key));
+  }
+
+  private static HealthMonitor.Answered answer(long probe, String device, List<String> keys) {
     return new HealthMonitor.Answered(
         device,
         new DeviceProtocol.DeviceState(
-            1,
+            probe,
             device,
-            List.of(key),
+            keys,
             "java",
             false,
             0,
