@@ -50,6 +50,8 @@ final class CoordinatorNode extends Node {
 
   private @Nullable JournalStore journalStore;
 
+  private @Nullable Ring applied;
+
   CoordinatorNode(World world, Network network, String name, InvariantChecker checker) {
     super(world, network, name, checker);
   }
@@ -64,6 +66,7 @@ final class CoordinatorNode extends Node {
     coordinator = null;
     FixtureRing known = world().known();
     Ring ring = ring(files);
+    applied = ring;
     SyncedJournal journal = SyncedJournal.get(world().actors());
     journal.openAgain(journalStore == null ? new SimulatedJournal(files) : journalStore, clock());
     CoordinatorLog log =
@@ -102,6 +105,11 @@ final class CoordinatorNode extends Node {
                   })
               .build();
         });
+  }
+
+  /** Returns true if the coordinator is up and would show this record to an administrator. */
+  boolean hasApplied(long sequence) {
+    return isUp() && applied != null && applied.sequence() >= sequence;
   }
 
   /** Returns the actor that clients talk to, if the coordinator is up. */

@@ -237,7 +237,10 @@ public final class ReshareSimulation {
   }
 
   private void beforeOrder(Restorer restore) {
-    await(() -> !administer(restore::listing), "I6", () -> "has not listed the backup");
+    await(
+        () -> !administer(restore::listing) && isApplied(),
+        "I6",
+        () -> "has not listed the backup");
     restore.act();
     runFor(LOOK);
     restore.act();
@@ -270,12 +273,17 @@ public final class ReshareSimulation {
   private boolean administer(Function<Ring, Optional<RingChange>> wanted) {
     Ring ring = checker.ring();
     Optional<RingChange> change = wanted.apply(ring);
-    if (change.isPresent() && (administrator == null || administrator.isDone())) {
+    if (change.isPresent() && isApplied() && (administrator == null || administrator.isDone())) {
       String name = "administrator-" + clients.size();
       administrator = begin(name, ReshareScenario.order(world, ring, change.get()));
       administrator.giveUpWhen(() -> checker.ring().sequence() > ring.sequence());
     }
     return change.isPresent();
+  }
+
+  /** The checker knows a record once it is saved. An administrator learns of it only later. */
+  private boolean isApplied() {
+    return site.coordinator.hasApplied(checker.ring().sequence());
   }
 
   private void watch() {

@@ -42,6 +42,18 @@ class ReshareSimulationTest {
   }
 
   @Test
+  void anOrderWaitsUntilASlowCoordinatorHasAppliedThePrecedingRecord() {
+    Outcome outcome = ReshareSimulation.run(285, lines::add);
+
+    assertThat(outcome.broken()).isEmpty();
+    assertThat(lines)
+        .filteredOn(line -> line.contains("NextRecord to amber") || line.contains("orders SHRINK"))
+        .first()
+        .asString()
+        .contains("NextRecord");
+  }
+
+  @Test
   void aSourceThatDealsAWrongSubShareIsNamedEvenIfItAnswersLate() {
     Outcome outcome = ReshareSimulation.run(44, lines::add);
 
