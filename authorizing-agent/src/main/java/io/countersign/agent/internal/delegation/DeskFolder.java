@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * The desk's files: {@code ID.copy} for each copy, and {@code ID.REQUEST.ballot} for each request.
@@ -23,6 +26,7 @@ final class DeskFolder {
   private static final String CHECK = "delegation:stored";
 
   private final Path folder;
+  private final Set<Path> reported = ConcurrentHashMap.newKeySet();
 
   @FunctionalInterface
   private interface Io<T> {
@@ -89,10 +93,19 @@ final class DeskFolder {
         });
   }
 
-  private static <T> Optional<T> readable(Path file, Class<T> type) {
+  private <T> Optional<T> readable(Path file, Class<T> type) {
     try {
       return read(file, type);
     } catch (EvidenceException damaged) {
+      if (reported.add(file)) {
+        LoggerFactory.getLogger(DeskFolder.class)
+            .warn(
+                "{} cannot be read ({}), so it is neither used nor removed. If a later release"
+                    + " wrote it, upgrade this node. Otherwise delete it, and repeat the"
+                    + " delegation or request if it is still needed",
+                file,
+                damaged.getMessage());
+      }
       return Optional.empty();
     }
   }
