@@ -89,6 +89,21 @@ class CardTest {
   }
 
   @Test
+  void aMalformedAttributeIsReportedAsDamage() throws IOException {
+    Path file = folder.resolve("legal-1.p12");
+    Card.create(file, "legal-1", PIN, PAIR);
+    byte[] bytes = Files.readAllBytes(file);
+    int localKeyId = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("Time ");
+    bytes[localKeyId - 5] = 0x7f; // An unknown attribute,
+    bytes[localKeyId - 2] = 0x01; // whose value is a BOOLEAN of 18 bytes.
+    Files.write(file, bytes);
+
+    assertThatThrownBy(() -> Card.open(file, "legal-1", PIN))
+        .isInstanceOf(CardException.class)
+        .hasMessageContaining("is damaged: restore it");
+  }
+
+  @Test
   void refusesAnAlteredFileAtEveryByte() throws IOException {
     Path file = folder.resolve("legal-1.p12");
     Card.create(file, "legal-1", PIN, PAIR);

@@ -2,6 +2,7 @@ package io.countersign.agent.internal;
 
 import io.countersign.agent.CardException;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.KeyStores;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -134,7 +135,7 @@ public final class CardFile {
     byte[] bytes = content(file);
     KeyStore store = emptyStore(pin);
     try {
-      store.load(new ByteArrayInputStream(bytes), pin);
+      KeyStores.load(store, new ByteArrayInputStream(bytes), pin);
     } catch (IOException e) {
       if (e.getCause() instanceof UnrecoverableKeyException) {
         throw wrongPin(file, e);

@@ -1,6 +1,7 @@
 package io.countersign.client.service;
 
 import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.internal.io.KeyStores;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +48,7 @@ final class ServiceTls {
     try (InputStream in = Files.newInputStream(file)) {
       try {
         KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(new ByteArrayInputStream(in.readNBytes(MAX_BYTES)), passphrase);
+        KeyStores.load(store, new ByteArrayInputStream(in.readNBytes(MAX_BYTES)), passphrase);
         KeyManagerFactory factory =
             KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(store, passphrase);

@@ -1,5 +1,6 @@
 package io.countersign.deploy.tls;
 
+import io.countersign.protocol.internal.io.KeyStores;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +44,7 @@ public final class TlsIdentity {
     char[] passphrase = Secrets.chars(passphraseFile);
     try (InputStream in = Files.newInputStream(keystore)) {
       KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(in, passphrase);
+      KeyStores.load(store, in, passphrase);
       return of(store, passphrase, keystore.toString());
     } catch (FileSystemException | GeneralSecurityException e) {
       throw new TlsException(keystore + " cannot be read: " + e.getMessage());

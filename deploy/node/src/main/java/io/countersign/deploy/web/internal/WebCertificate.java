@@ -5,6 +5,7 @@ import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.KeyStores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -173,7 +174,7 @@ public final class WebCertificate implements Supplier<SSLContext> {
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     try (InputStream in = Files.newInputStream(keystore)) {
-      store.load(in, passphrase);
+      KeyStores.load(store, in, passphrase);
     } catch (IOException e) {
       throw new IOException(keystore + " cannot be opened: delete it, and a new one is made", e);
     }
