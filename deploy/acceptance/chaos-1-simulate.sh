@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Issue 7, item 1: whole rings on virtual time, each seed another; then protocol bugs are planted, and found within 1,000 seeds each.
-# SEEDS runs of machines and of people, and RESHARES of resharing. FULL=1: 20,000 runs, 17,000 + 2,000 + 1,000.
+# SEEDS runs of machines and of people, and RESHARES of resharing. FULL=1: 20,000 runs, 18,000 + 1,000 + 1,000.
 . "$(dirname "$0")/lib.sh"
 if [ "${FULL:-}" = 1 ]; then
-  machines=${SEEDS:-17000} people=${SEEDS:-2000} reshares=${RESHARES:-1000}
+  machines=${SEEDS:-18000} people=${SEEDS:-1000} reshares=${RESHARES:-1000}
 else
   machines=${SEEDS:-400} people=${SEEDS:-400} reshares=${RESHARES:-10}
 fi
