@@ -41,6 +41,7 @@ public final class ReshareSimulation {
   private static final Duration LOOK = Duration.ofMillis(500);
   private static final Duration DEADLINE = Duration.ofMinutes(5);
   private static final int MOST_FAULTS = 6;
+  private static final int TRIES_TO_REACH_A_STEP = 30;
   private static final int UNRESTORED_ONE_IN = 4;
   private static final List<String> MODES = List.of("parallel", "serial");
 
@@ -154,12 +155,18 @@ public final class ReshareSimulation {
   }
 
   static Outcome crash(ReshareScenario scenario, String step, @Nullable Consumer<String> reader) {
-    Result result = new ReshareSimulation(1, scenario, step, reader).run(0);
-    Outcome outcome = result.outcome();
-    return outcome.broken().isPresent() || result.steps().contains(step)
-        ? outcome
-        : new Outcome(
+    // The new shares are random, and so is the choice of the devices that sign their record.
+    for (int tries = 1; ; tries++) {
+      Result result = new ReshareSimulation(1, scenario, step, reader).run(0);
+      Outcome outcome = result.outcome();
+      if (outcome.broken().isPresent() || result.steps().contains(step)) {
+        return outcome;
+      }
+      if (tries == TRIES_TO_REACH_A_STEP) {
+        return new Outcome(
             1, outcome.digest(), outcome.signed(), Optional.of("the step was never reached"));
+      }
+    }
   }
 
   private static Result undisturbed(ReshareScenario scenario) {
