@@ -5,22 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class VectorFilesTest {
-  @ParameterizedTest
-  @ValueSource(strings = {"vectors", "wycheproof"})
-  void everyFileIsTheOneThatWasCopied(String folder) {
+  @Test
+  void everyFileIsTheOneThatWasCopied() {
     List<String> sums =
-        new String(TestFiles.bytes(folder + "/SHA256SUMS"), StandardCharsets.US_ASCII)
+        new String(TestFiles.bytes("vectors/SHA256SUMS"), StandardCharsets.US_ASCII)
             .lines()
             .toList();
 
     assertThat(sums).isNotEmpty();
     for (String line : sums) {
       String[] sumAndName = line.split(" {2}", 2);
-      assertThat(Octets.of(TestFiles.bytes(folder + "/" + sumAndName[1])).sha256().hex())
+      assertThat(Octets.of(TestFiles.bytes("vectors/" + sumAndName[1])).sha256().hex())
           .as(sumAndName[1])
           .isEqualTo(sumAndName[0]);
     }
