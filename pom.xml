@@ -50,6 +50,8 @@
     <nullaway.version>0.12.10</nullaway.version>
     <!-- -Dcountersign.ci=true turns every skipped check into a failure. -->
     <countersign.ci>false</countersign.ci>
+    <!-- The folder of third-party test data. A relative path starts at the checkout's root. -->
+    <countersign.external>../shared/external</countersign.external>
     <!-- Phases of steps that the program can run without. The profile launcher unbinds them: a plugin that is only skipped is still downloaded. -->
     <optional.validate>validate</optional.validate>
     <optional.test>test</optional.test>
@@ -428,6 +430,7 @@
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <countersign.ci>${countersign.ci}</countersign.ci>
+            <countersign.external>${countersign.external}</countersign.external>
             <!-- Akka's default of 3 s lets a slow machine fail a correct test. -->
             <akka.actor.testkit.typed.single-expect-default>60s</akka.actor.testkit.typed.single-expect-default>
             <akka.actor.testkit.typed.default-timeout>60s</akka.actor.testkit.typed.default-timeout>
