@@ -4,122 +4,114 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.jose.EncryptionMethod;
-import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWEAlgorithm;
+import com.nimbusds.jose.JWEEncrypter;
 import com.nimbusds.jose.JWEHeader;
 import com.nimbusds.jose.JWEObject;
 import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.AESEncrypter;
 import com.nimbusds.jose.crypto.ECDHEncrypter;
+import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.RSAKey;
-import io.countersign.service.internal.keys.KeyHandle;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jose.jwk.gen.OctetSequenceKeyGenerator;
+import io.countersign.protocol.testing.ExternalFiles;
+import io.countersign.protocol.testing.MutatedTokens;
 import io.countersign.service.internal.policy.DataType;
 import io.countersign.service.internal.policy.Mechanism;
-import java.io.IOException;
-import java.io.InputStream;
 import java.security.GeneralSecurityException;
 import java.security.Key;
-import java.text.ParseException;
-import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.List;
+import java.security.SecureRandom;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs Wycheproof's JOSE vectors, which include RFC 7520's, below the check of the header. */
+/**
+ * Runs tokens that the service did not make, and seeded mutations of them, below the check of the
+ * header.
+ */
 class JoseVectorsTest {
-  private static JsonNode groups(String resource) throws IOException {
-    try (InputStream in = JoseVectorsTest.class.getResourceAsStream(resource)) {
-      return new ObjectMapper().readTree(in).get("testGroups");
+  private static final long SEED = 7516;
+  private static final String CLEAR = "an invoice that is longer than two blocks";
+
+  @ParameterizedTest
+  @EnumSource(names = {"A256GCM", "A256CBC_HS512", "ECDH_ES"})
+  void opensAJweAndNoMutationOfIt(Mechanism mechanism) throws Exception {
+    boolean agrees = mechanism == Mechanism.ECDH_ES;
+    SecureRandom random = MutatedTokens.seeded(SEED);
+    JWK jwk =
+        agrees
+            ? new ECKeyGenerator(Curve.P_256).secureRandom(random).generate()
+            : new OctetSequenceKeyGenerator(256).secureRandom(random).generate();
+    JWEEncrypter encrypter =
+        agrees ? new ECDHEncrypter(jwk.toECKey()) : new AESEncrypter(jwk.toOctetSequenceKey());
+    encrypter.getJCAContext().setSecureRandom(random);
+    JWEHeader header =
+        agrees
+            ? new JWEHeader(JWEAlgorithm.ECDH_ES, EncryptionMethod.A256GCM)
+            : new JWEHeader(JWEAlgorithm.A256KW, EncryptionMethod.parse(mechanism.toString()));
+    JWEObject jwe = new JWEObject(header, new Payload(CLEAR));
+    jwe.encrypt(encrypter);
+    ECKey sender = agrees ? jwe.getHeader().getEphemeralPublicKey().toECKey() : null;
+    Map<String, String> invalid = MutatedTokens.of(jwe.serialize(), SEED);
+
+    try (Bench bench = new Bench(agrees ? "ECDH-ES" : "A256GCM", "decrypt", true)) {
+      JWEObject wrapped =
+          new JWEObject(
+              new JWEHeader(JWEAlgorithm.ECDH_ES_A256KW, EncryptionMethod.A256GCM),
+              new Payload(jwk.toJSONString()));
+      wrapped.encrypt(new ECDHEncrypter(ECKey.parse(bench.keys.importKey())));
+      bench.keys.put(bench.label(), wrapped.serialize(), "test");
+      Keys.Version key = new Keys.Version(bench.keys.current(bench.label(), ""), mechanism);
+
+      assertThat(open(key, sender, jwe.serialize())).contains(CLEAR);
+      assertThat(invalid).hasSizeGreaterThan(70);
+      invalid.forEach((name, text) -> assertThat(open(key, sender, text)).as(name).isEmpty());
     }
   }
 
-  @Test
-  void encryption() throws Exception {
-    int count = 0;
-    for (JsonNode group : groups("/wycheproof/json_web_encryption_subset.json")) {
-      boolean agrees = group.get("private").has("crv");
-      try (Bench bench = new Bench(agrees ? "ECDH-ES" : "A256GCM", "decrypt", true)) {
-        JWEObject wrapped =
-            new JWEObject(
-                new JWEHeader(JWEAlgorithm.ECDH_ES_A256KW, EncryptionMethod.A256GCM),
-                new Payload(group.get("private").toString()));
-        wrapped.encrypt(new ECDHEncrypter(ECKey.parse(bench.keys.importKey())));
-        bench.keys.put(bench.label(), wrapped.serialize(), "test");
-        KeyHandle key = bench.keys.current(bench.label(), "");
-        for (JsonNode test : group.get("tests")) {
-          String mechanism = agrees ? "ECDH-ES" : test.get("enc").asText();
-          Keys.Version version = new Keys.Version(key, Mechanism.named(mechanism).orElseThrow());
-          assertThat(open(version, test.get("jwe").asText()))
-              .as(test.get("tcId").asText())
-              .isEqualTo(isValid(test) ? test.get("pt").asText() : "rejected");
-          count++;
-        }
-      }
+  @ParameterizedTest
+  @EnumSource(names = {"HS256", "HS512", "ES256", "RS256", "PS256"})
+  void verifiesValidJwsAndNoMutation(Mechanism mechanism) throws Exception {
+    MutatedTokens.Tokens tokens = MutatedTokens.jws(mechanism.toString(), "\"kid\":\"k\"", SEED);
+
+    for (var token : tokens.valid().entrySet()) {
+      assertThat(verifies(mechanism, tokens.key(), token.getValue())).as(token.getKey()).isTrue();
     }
-    assertThat(count).isEqualTo(25);
+    assertThat(tokens.invalid()).hasSizeGreaterThan(70);
+    for (var token : tokens.invalid().entrySet()) {
+      assertThat(verifies(mechanism, tokens.key(), token.getValue())).as(token.getKey()).isFalse();
+    }
   }
 
-  private static boolean isValid(JsonNode test) {
-    return test.get("result").asText().equals("valid");
+  @ParameterizedTest
+  @ValueSource(strings = {"4_1.rsa_v15_signature", "4_4.hmac-sha2_integrity_protection"})
+  void verifiesTheSamplesOfRfc7520(String name) throws Exception {
+    JsonNode sample = ExternalFiles.json("rfc7520/jws/" + name + ".json");
+    Mechanism mechanism = Mechanism.named(sample.at("/input/alg").asText()).orElseThrow();
+    JWK jwk = JWK.parse(sample.at("/input/key").toString());
+    Key key =
+        jwk instanceof RSAKey rsa ? rsa.toPublicKey() : jwk.toOctetSequenceKey().toSecretKey("MAC");
+
+    assertThat(verifies(mechanism, key, sample.at("/output/compact").asText())).isTrue();
   }
 
-  private static String open(Keys.Version key, String jwe) throws ParseException {
+  private static Optional<String> open(Keys.Version key, ECKey sender, String jwe) {
     try {
       byte[][] parts = Compact.split(jwe.getBytes(UTF_8), 5);
-      ECKey sender =
-          key.mechanism() == Mechanism.ECDH_ES
-              ? JWEObject.parse(jwe).getHeader().getEphemeralPublicKey().toECKey()
-              : null;
       Envelope.Sealed sealed =
           new Envelope.Sealed(
               Compact.decode(parts[2]), Compact.decode(parts[3]), Compact.decode(parts[4]));
-      return HexFormat.of()
-          .formatHex(
-              Envelope.recover(key, Compact.decode(parts[1]), sender).open(parts[0], sealed));
+      byte[] clear = Envelope.recover(key, Compact.decode(parts[1]), sender).open(parts[0], sealed);
+      return Optional.of(new String(clear, UTF_8));
     } catch (GeneralSecurityException | Rejected e) {
-      return "rejected";
+      return Optional.empty();
     }
-  }
-
-  @Test
-  void signatures() throws Exception {
-    // 346 and 350 use a PS256 key for PS384. 367 and 370 equal 357, but are marked invalid.
-    // 372 and 373 allow characters outside base64url.
-    Set<Integer> disputed = Set.of(346, 350, 367, 370, 372, 373);
-    List<Integer> wrong = new ArrayList<>();
-    int count = 0;
-    for (JsonNode group : groups("/external/wycheproof/json_web_signature_test.json")) {
-      Optional<Mechanism> mechanism = Mechanism.named(group.get("private").path("alg").asText());
-      if (mechanism.isEmpty()) {
-        continue;
-      }
-      ObjectNode jwk = (ObjectNode) group.get("private");
-      jwk.remove("key_ops");
-      Key key = verificationKey(JWK.parse(jwk.toString()));
-      for (JsonNode test : group.get("tests")) {
-        int id = test.get("tcId").asInt();
-        if (!disputed.contains(id)
-            && verifies(mechanism.get(), key, test.get("jws").asText()) != isValid(test)) {
-          wrong.add(id);
-        }
-        count++;
-      }
-    }
-    assertThat(wrong).isEmpty();
-    assertThat(count).isGreaterThan(300);
-  }
-
-  private static Key verificationKey(JWK jwk) throws JOSEException {
-    if (jwk instanceof RSAKey rsa) {
-      return rsa.toPublicKey();
-    }
-    return jwk instanceof ECKey ec ? ec.toPublicKey() : jwk.toOctetSequenceKey().toSecretKey("MAC");
   }
 
   private static boolean verifies(Mechanism mechanism, Key key, String jws) throws Exception {
