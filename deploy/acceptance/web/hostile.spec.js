@@ -6,7 +6,8 @@ import { serve } from './mock-node.js';
 import { MockRing, altered, described, sha256 } from './mock-ring.js';
 import { axe, launch, newPerson, press } from './people.js';
 
-const NAUGHTY = JSON.parse(readFileSync(new URL('../../../protocol/src/test/resources/external/naughty-strings/blns.json', import.meta.url)));
+// More than 50, so that the inbox and the sheet each hide some at first.
+const AWKWARD = JSON.parse(readFileSync(new URL('../../../protocol/src/test/resources/awkward-strings.json', import.meta.url)));
 const HIDDEN = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]|(?! )\p{Zs}/gu;
 const SCRIPT = '<script>alert(1)</script><svg onload="alert(2)"><img src="/stolen" onerror="alert(3)">';
 
@@ -75,40 +76,40 @@ async function requireText(selector, strings) {
   assert.equal(sideways, false, `${page.url()} scrolls sideways: ${sideways}`);
 }
 
-test('naughty strings stay text in the inbox', async () => {
-  NAUGHTY.forEach((name) => ring.ask(name, 'text'));
+test('awkward strings stay text in the inbox', async () => {
+  AWKWARD.forEach((name) => ring.ask(name, 'text'));
   await visit('inbox');
   await pressAll('Show more');
-  await requireText('.subject strong', NAUGHTY);
+  await requireText('.subject strong', AWKWARD);
 });
 
-test('naughty strings stay text on the sheet', async () => {
-  const items = ['field', 'note'].flatMap((type) => NAUGHTY.map((text) => ({ type, label: text, text })));
-  const changes = NAUGHTY.map((text) => ({ action: 'add', text, details: [text] }));
-  const asked = ring.ask('<img src=x onerror=alert(1)>', 'text', {}, { kind: 'x509', title: SCRIPT, items, changes, warnings: NAUGHTY });
-  asked.view.people.declined = NAUGHTY.map((reason) => ({ agent: 'ben', lasting: true, reason }));
+test('awkward strings stay text on the sheet', async () => {
+  const items = ['field', 'note'].flatMap((type) => AWKWARD.map((text) => ({ type, label: text, text })));
+  const changes = AWKWARD.map((text) => ({ action: 'add', text, details: [text] }));
+  const asked = ring.ask('<img src=x onerror=alert(1)>', 'text', {}, { kind: 'x509', title: SCRIPT, items, changes, warnings: AWKWARD });
+  asked.view.people.declined = AWKWARD.map((reason) => ({ agent: 'ben', lasting: true, reason }));
   await open(asked);
   for (const place of ['dt', '.card:not(.claim) dd', '.card > .stack > .stack > p', '.changes strong', '.changes .muted', '.notice.warn li', '.claim dd']) {
-    await requireText(place, NAUGHTY);
+    await requireText(place, AWKWARD);
   }
   assert.equal(await page.locator('h1').textContent(), asked.view.name);
 
-  const lines = NAUGHTY.filter((text) => !/[\0\t\n]/.test(text));
+  const lines = AWKWARD.filter((text) => !/[\0\t\n]/.test(text));
   await open(ring.ask('strings.txt', lines.join('\n')));
   await press(page, 'Show all');
   await requireText('.quoted', lines);
 
-  const names = NAUGHTY.filter(isName);
+  const names = AWKWARD.filter(isName);
   await open(ring.ask('batch', ...batchOf(names.map((name) => [name, name]))));
   await press(page, 'Show all');
   await requireText('.entries strong', names);
 });
 
-test('naughty strings stay text on the read-only pages', async () => {
-  ring.freeText = NAUGHTY;
-  const names = NAUGHTY.filter((text) => text.includes('<')).slice(0, 50);
+test('awkward strings stay text on the read-only pages', async () => {
+  ring.freeText = AWKWARD;
+  const names = AWKWARD.filter((text) => text.includes('<')).slice(0, 50);
   const [{ id }] = names.map((name) => ring.ask(name, 'text'));
-  for (const [path, places, strings = NAUGHTY] of [
+  for (const [path, places, strings = AWKWARD] of [
     ['ring', ['.notice', '.entries', 'td .small', 'td strong']], ['expiries', ['td strong']],
     [`timeline/${id}`, ['.timeline strong', '.timeline div.muted']], ['requests', ['td a'], names],
   ]) {

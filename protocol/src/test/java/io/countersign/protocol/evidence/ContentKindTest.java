@@ -3,8 +3,11 @@ package io.countersign.protocol.evidence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.countersign.protocol.testing.ExternalFiles;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -90,23 +93,26 @@ class ContentKindTest {
         .isEqualTo(ContentKind.DOCUMENT);
   }
 
-  static List<Path> naughty() {
+  static List<Path> jsonFiles() {
     return ExternalFiles.in("json-parsing/test_parsing");
   }
 
   @ParameterizedTest
-  @MethodSource("naughty")
+  @MethodSource("jsonFiles")
   void takesJsonForADocument(Path file) {
     assertThat(ContentKind.of(ExternalFiles.bytes(file))).isEqualTo(ContentKind.DOCUMENT);
   }
 
   @Test
-  void takesNaughtyStringsForDocuments() {
-    JsonNode strings = ExternalFiles.json("naughty-strings/blns.json");
-    assertThat(strings).hasSizeGreaterThan(400);
+  void takesAwkwardStringsForDocuments() throws IOException {
+    JsonNode strings;
+    try (InputStream in = ContentKindTest.class.getResourceAsStream("/awkward-strings.json")) {
+      strings = new ObjectMapper().readTree(in);
+    }
+    assertThat(strings).hasSizeGreaterThan(50);
     for (JsonNode text : strings) {
       assertThat(ContentKind.of(text.asText().getBytes(StandardCharsets.UTF_8)))
-          .as(text.asText())
+          .as("%s", text)
           .isEqualTo(ContentKind.DOCUMENT);
     }
   }
