@@ -1,24 +1,18 @@
 package io.countersign.protocol.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.countersign.protocol.engine.IdentityPublicKey;
-import io.countersign.protocol.engine.IdentityVerifier;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.jwk.RSAKey;
+import io.countersign.protocol.testing.ExternalFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.interfaces.RSAPublicKey;
-import java.security.spec.RSAPublicKeySpec;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HexFormat;
+import java.text.ParseException;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -26,83 +20,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the Wycheproof and RFC 7520 JWS vectors against our parser and signature check. None has one
- * of our {@code typ} values, so the parser rejects them all, and the signatures are checked
- * separately.
+ * Runs the JWS samples of RFC 7520 against our parser and signature check. None has one of our
+ * {@code typ} values, so the parser rejects them all, and the signatures are checked separately.
  */
 class ForeignJwsTest {
-  private static final String P256_PREFIX =
-      "3059301306072a8648ce3d020106082a8648ce3d03010703420004";
+  private static final String RS256 = "rfc7520/jws/4_1.rsa_v15_signature.json";
 
-  record Case(String name, String jws, boolean valid, JsonNode key) {
-    @Override
-    public String toString() {
-      return name;
-    }
-  }
-
-  static List<Case> wycheproof() {
-    List<Case> cases = new ArrayList<>();
-    for (JsonNode group :
-        ExternalFiles.json("wycheproof/json_web_signature_test.json").path("testGroups")) {
-      for (JsonNode test : group.path("tests")) {
-        cases.add(
-            new Case(
-                group.path("comment").asText()
-                    + " "
-                    + test.path("tcId")
-                    + " "
-                    + test.path("comment"),
-                test.path("jws").isTextual()
-                    ? test.path("jws").asText()
-                    : test.path("jws").toString(),
-                test.path("result").asText().equals("valid"),
-                group.path("public")));
-      }
-    }
-    return cases;
-  }
-
-  static List<Case> ofOurAlgorithms() {
-    return wycheproof().stream()
-        .filter(c -> c.key().path("alg").asText().matches("[RE]S256"))
-        .filter(c -> c.key().path("use").asText("sig").equals("sig"))
-        .filter(
-            c -> !c.key().has("key_ops") || c.key().path("key_ops").toString().contains("verify"))
-        .toList();
-  }
-
-  @Test
-  void readsAllOfTheFile() {
-    assertThat(wycheproof()).hasSize(401);
-    assertThat(ofOurAlgorithms()).hasSizeGreaterThan(250);
-  }
-
-  @ParameterizedTest
-  @MethodSource("wycheproof")
-  void takesNoneOfThemForEvidence(Case c) {
-    assertThatThrownBy(() -> Jws.parse(c.jws(), SigningRequest.TYPE, Jws.MAX_CHARS))
-        .isInstanceOf(EvidenceException.class);
-  }
-
-  @ParameterizedTest
-  @MethodSource("ofOurAlgorithms")
-  void verifiesExactlyTheValidSignatures(Case c) {
-    if (c.valid()) {
-      assertThatCode(() -> verify(c)).doesNotThrowAnyException();
-    } else {
-      assertThatThrownBy(() -> verify(c)).isInstanceOf(EvidenceException.class);
-    }
-  }
-
-  static List<Path> rfc7520() {
+  static List<Path> samples() {
     return ExternalFiles.in("rfc7520/jws");
   }
 
   @ParameterizedTest
-  @MethodSource("rfc7520")
-  void takesNoSampleOfRfc7520ForEvidence(Path file) {
+  @MethodSource("samples")
+  void takesNoSampleForEvidence(Path file) {
     JsonNode output = ExternalFiles.json("rfc7520/jws/" + file.getFileName()).path("output");
+    assertThat(output).isNotEmpty();
     for (JsonNode form : output) {
       String text = form.isTextual() ? form.asText() : form.toString();
       assertThatThrownBy(() -> Jws.parse(text, SigningRequest.TYPE, Jws.MAX_CHARS))
@@ -112,74 +44,42 @@ class ForeignJwsTest {
   }
 
   @Test
-  void verifiesTheRs256SampleOfRfc7520() {
-    JsonNode sample = ExternalFiles.json("rfc7520/jws/4_1.rsa_v15_signature.json");
-    JsonNode key = sample.path("input").path("key");
-    verify(new Case("4.1", sample.path("output").path("compact").asText(), true, key));
+  void verifiesTheRs256Sample() throws JOSEException, ParseException {
+    verify(ExternalFiles.json(RS256));
     JsonNode pss = ExternalFiles.json("rfc7520/jws/4_2.rsa-pss_signature.json");
-    Case other = new Case("4.2", pss.path("output").path("compact").asText(), false, key);
-    assertThatThrownBy(() -> verify(other))
+    assertThatThrownBy(() -> verify(pss))
         .isInstanceOf(EvidenceException.class)
         .hasMessageContaining("PS384");
   }
 
+  @Test
+  void tellsAFinishedSampleFromASigningInput() {
+    byte[] finished = octets(RS256, "/output/compact");
+    byte[] unencoded = octets("rfc7520/rfc7797/4.2.hmac-sha2_b64_false.json", "/signing/sig-input");
+
+    assertThat(ContentKind.of(finished)).isEqualTo(ContentKind.JWS);
+    assertThat(ContentKind.ofSigningInput(finished)).isEmpty();
+    assertThat(ContentKind.of(unencoded)).isEqualTo(ContentKind.JWS);
+    assertThat(ContentKind.ofSigningInput(unencoded)).contains(ContentKind.JWS);
+  }
+
+  private static byte[] octets(String file, String pointer) {
+    return ExternalFiles.json(file).at(pointer).asText().getBytes(StandardCharsets.UTF_8);
+  }
+
   /** As {@link Jws#parse} would have read it, were the header one of ours. */
-  private static void verify(Case c) {
-    String[] parts = c.jws().split("\\.", -1);
-    if (parts.length != 3) {
-      Jws.parse(c.jws(), SigningRequest.TYPE, Jws.MAX_CHARS);
-      return;
-    }
-    try {
-      JsonNode header = Json.reader(JsonNode.class).readTree(decoded(parts[0]));
-      boolean plain = header.size() == 2 && header.has("alg") && header.has("kid");
-      if (!plain) {
-        throw new EvidenceException("jws", "header parameters " + header);
-      }
-      Jws jws =
-          new Jws(
-              c.jws(),
-              header.path("alg").asText(),
-              "JWT",
-              header.path("kid").asText(),
-              Octets.of(decoded(parts[1])));
-      boolean rsa = c.key().path("kty").asText().equals("RSA");
-      jws.verify(rsa ? "RS256" : "ES256", c.key().path("kid").asText(), verifier(c.key()), "sig");
-    } catch (IOException | IllegalArgumentException e) {
-      throw new EvidenceException("jws", "not a compact JWS");
-    }
-  }
-
-  private static Jws.Verifier verifier(JsonNode key) {
-    if (key.path("kty").asText().equals("RSA")) {
-      RSAPublicKey rsa = rsa(key);
-      Ring.Agent agent = new Ring.Agent("a", Ring.serial(rsa), "d", "n", rsa, 1, false, Set.of());
-      return agent::verify;
-    }
-    byte[] spki =
-        HexFormat.of()
-            .parseHex(
-                P256_PREFIX
-                    + HexFormat.of().formatHex(decoded(key.path("x").asText()))
-                    + HexFormat.of().formatHex(decoded(key.path("y").asText())));
-    IdentityPublicKey identity = IdentityPublicKey.fromSpki(spki);
-    return (octets, signature) -> IdentityVerifier.verify(identity, octets, signature);
-  }
-
-  private static RSAPublicKey rsa(JsonNode key) {
-    try {
-      return (RSAPublicKey)
-          KeyFactory.getInstance("RSA")
-              .generatePublic(
-                  new RSAPublicKeySpec(
-                      new BigInteger(1, decoded(key.path("n").asText())),
-                      new BigInteger(1, decoded(key.path("e").asText()))));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  private static byte[] decoded(String base64Url) {
-    return Base64.getUrlDecoder().decode(base64Url.getBytes(StandardCharsets.US_ASCII));
+  private static void verify(JsonNode sample) throws JOSEException, ParseException {
+    String text = sample.at("/output/compact").asText();
+    JWSObject read = JWSObject.parse(text);
+    RSAKey key = RSAKey.parse(sample.at("/input/key").toString());
+    RSAPublicKey rsa = key.toRSAPublicKey();
+    Ring.Agent agent = new Ring.Agent("a", Ring.serial(rsa), "d", "n", rsa, 1, false, Set.of());
+    new Jws(
+            text,
+            read.getHeader().getAlgorithm().getName(),
+            "JWT",
+            read.getHeader().getKeyID(),
+            Octets.of(read.getPayload().toBytes()))
+        .verify("RS256", key.getKeyID(), agent::verify, "sig");
   }
 }

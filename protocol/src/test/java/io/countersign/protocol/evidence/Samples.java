@@ -245,22 +245,6 @@ final class Samples {
         "JWS with unencoded payload (RFC 7797)",
         ContentKind.JWS,
         base64("{\"alg\":\"RS256\",\"b64\":false,\"crit\":[\"b64\"]}") + ".$.02 and any text\n");
-    text(
-        all,
-        "RFC 7797 4.2",
-        ContentKind.JWS,
-        ExternalFiles.json("rfc7520/rfc7797/4.2.hmac-sha2_b64_false.json")
-            .path("signing")
-            .path("sig-input")
-            .asText());
-    text(
-        all,
-        "RFC 7520 4.1",
-        ContentKind.JWS,
-        ExternalFiles.json("rfc7520/jws/4_1.rsa_v15_signature.json")
-            .path("output")
-            .path("compact")
-            .asText());
     text(all, "a ring's record", ContentKind.ADMIN, Rings.SMALL.text());
     text(
         all,

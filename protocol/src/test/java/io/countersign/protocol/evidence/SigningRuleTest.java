@@ -31,7 +31,6 @@ class SigningRuleTest {
           "CRL",
           "CMS SignedData",
           "CMS SignedData in BER",
-          "RFC 7520 4.1",
           "JWS",
           "a ring's record");
   private static final Ring.KeySet ANYTHING = key(true, "document");
