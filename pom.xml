@@ -568,13 +568,6 @@
             <version>0.27.0</version>
             <inherited>false</inherited>
             <configuration>
-              <oldVersions>
-                <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASED}/protocol/target/protocol-0.1.0-SNAPSHOT.jar</path></oldVersion>
-                <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASED}/signing-device/target/signing-device-0.1.0-SNAPSHOT.jar</path></oldVersion>
-                <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASED}/authorizing-agent/target/authorizing-agent-0.1.0-SNAPSHOT.jar</path></oldVersion>
-                <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASED}/coordinator/target/coordinator-0.1.0-SNAPSHOT.jar</path></oldVersion>
-                <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASED}/deploy/target/deploy-0.1.0-SNAPSHOT.jar</path></oldVersion>
-              </oldVersions>
               <newVersions>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/protocol/target/protocol-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/signing-device/target/signing-device-${project.version}.jar</path></newVersion>
@@ -582,6 +575,7 @@
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/coordinator/target/coordinator-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/client/target/deploy-client-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/node/target/deploy-node-${project.version}.jar</path></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/service/target/deploy-service-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/cli/target/deploy-cli-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/lab/target/deploy-lab-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/target/deploy-${project.version}.jar</path></newVersion>
@@ -594,28 +588,64 @@
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <excludes>
                   <exclude>*.internal</exclude>
-                  <!-- Package-private interfaces of the release. Their nested types are public in bytecode, but no other package can name them. -->
-                  <exclude>io.countersign.coordinator.CombineJob</exclude>
-                  <exclude>io.countersign.coordinator.CombineOutcome</exclude>
-                  <exclude>io.countersign.coordinator.CoordinatorNews</exclude>
-                  <exclude>io.countersign.coordinator.Phase</exclude>
-                  <exclude>io.countersign.coordinator.RequestCommand</exclude>
-                  <exclude>io.countersign.coordinator.RequestEffect</exclude>
-                  <exclude>io.countersign.coordinator.RequestEvent</exclude>
-                  <exclude>io.countersign.coordinator.RequestInput</exclude>
-                  <exclude>io.countersign.coordinator.TokenEvent</exclude>
-                  <exclude>io.countersign.deploy.chaos.Harm</exclude>
-                  <exclude>io.countersign.device.CoreMessage</exclude>
-                  <exclude>io.countersign.device.DeviceRecord</exclude>
-                  <exclude>io.countersign.device.Effect</exclude>
-                  <exclude>io.countersign.device.GuardMessage</exclude>
-                  <exclude>io.countersign.device.Input</exclude>
-                  <exclude>io.countersign.device.Job</exclude>
                 </excludes>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               </parameter>
             </configuration>
+            <executions>
+              <execution>
+                <id>0.1.0</id>
+                <configuration>
+                  <oldVersions>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.1.0/protocol/target/protocol-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.1.0/signing-device/target/signing-device-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.1.0/authorizing-agent/target/authorizing-agent-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.1.0/coordinator/target/coordinator-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.1.0/deploy/target/deploy-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                  </oldVersions>
+                  <parameter>
+                    <excludes combine.children="append">
+                      <!-- Package-private interfaces of this release. Their nested types are public in bytecode, but no other package can name them. -->
+                      <exclude>io.countersign.coordinator.CombineJob</exclude>
+                      <exclude>io.countersign.coordinator.CombineOutcome</exclude>
+                      <exclude>io.countersign.coordinator.CoordinatorNews</exclude>
+                      <exclude>io.countersign.coordinator.Phase</exclude>
+                      <exclude>io.countersign.coordinator.RequestCommand</exclude>
+                      <exclude>io.countersign.coordinator.RequestEffect</exclude>
+                      <exclude>io.countersign.coordinator.RequestEvent</exclude>
+                      <exclude>io.countersign.coordinator.RequestInput</exclude>
+                      <exclude>io.countersign.coordinator.TokenEvent</exclude>
+                      <exclude>io.countersign.deploy.chaos.Harm</exclude>
+                      <exclude>io.countersign.device.CoreMessage</exclude>
+                      <exclude>io.countersign.device.DeviceRecord</exclude>
+                      <exclude>io.countersign.device.Effect</exclude>
+                      <exclude>io.countersign.device.GuardMessage</exclude>
+                      <exclude>io.countersign.device.Input</exclude>
+                      <exclude>io.countersign.device.Job</exclude>
+                    </excludes>
+                  </parameter>
+                </configuration>
+              </execution>
+              <execution>
+                <id>0.2.0</id>
+                <configuration>
+                  <!-- The jars of this release say 0.1.0-SNAPSHOT too. -->
+                  <oldVersions>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/protocol/target/protocol-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/signing-device/target/signing-device-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/authorizing-agent/target/authorizing-agent-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/coordinator/target/coordinator-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/deploy/client/target/deploy-client-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/deploy/node/target/deploy-node-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/deploy/service/target/deploy-service-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/deploy/cli/target/deploy-cli-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/deploy/lab/target/deploy-lab-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/deploy/target/deploy-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                  </oldVersions>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
