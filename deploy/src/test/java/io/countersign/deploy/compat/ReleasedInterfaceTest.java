@@ -14,30 +14,34 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The commands, options, exit codes, routes and JSON fields of release 0.1.0 all still exist. */
+/** The commands, options, exit codes, routes and JSON fields of every release all still exist. */
 class ReleasedInterfaceTest {
-  private static final String RELEASED = "/released/0.1.0/";
   private static final String REQUIRES = " requires ";
 
   /** Keys of the OpenAPI document that hold prose, or a list of values that may grow. */
   private static final Set<String> FREE =
       Set.of("description", "summary", "example", "info", "enum");
 
-  @Test
-  void everyCommandAndOptionStillExists() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1.0", "0.2.0"})
+  void everyCommandAndOptionStillExists(String release) throws IOException {
     Set<String> current = CommandList.lines();
 
-    assertThat(releasedCommands())
+    assertThat(releasedCommands(release))
         .contains("countersign sign --key VALUE")
         .filteredOn(line -> !line.contains(REQUIRES) && !current.contains(line))
         .as("gone")
         .isEmpty();
   }
 
-  @Test
-  void noReleasedCommandRequiresANewOption() throws IOException {
-    List<String> released = releasedCommands();
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1.0", "0.2.0"})
+  void noReleasedCommandRequiresANewOption(String release) throws IOException {
+    List<String> released = releasedCommands(release);
 
     assertThat(CommandList.lines())
         .filteredOn(line -> line.contains(REQUIRES))
@@ -74,17 +78,23 @@ class ReleasedInterfaceTest {
             "REVOKED=79");
   }
 
-  @Test
-  void everyRouteAnswerAndFieldOfTheApiStillExists() throws IOException {
-    List<String> released = apiPaths(RELEASED + "openapi.json");
+  @ParameterizedTest
+  @CsvSource({
+    "0.1.0/openapi.json, coordinator/http, /v1/requests/post/responses/202",
+    "0.2.0/openapi.json, coordinator/http, /v1/requests/post/responses/202",
+    "0.2.0/service-openapi.json, service/internal/http, /v1/do/post/responses/200"
+  })
+  void everyRouteAnswerAndFieldOfTheApiStillExists(String frozen, String owner, String answer)
+      throws IOException {
+    List<String> released = apiPaths("/released/" + frozen);
 
-    assertThat(released).contains("/paths//v1/requests/post/responses/202");
-    List<String> current = apiPaths("/io/countersign/coordinator/http/openapi.json");
+    assertThat(released).contains("/paths/" + answer);
+    List<String> current = apiPaths("/io/countersign/" + owner + "/openapi.json");
     assertThat(released).filteredOn(path -> !current.contains(path)).as("gone").isEmpty();
   }
 
-  private static List<String> releasedCommands() throws IOException {
-    return text(RELEASED + "commands.txt").lines().toList();
+  private static List<String> releasedCommands(String release) throws IOException {
+    return text("/released/" + release + "/commands.txt").lines().toList();
   }
 
   /** The path of every object member in an OpenAPI document, and the value of every type. */
