@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Freezes one sample of everything that a build stores: RELEASED=CHECKOUT freeze-samples.sh ARCHIVE.tar.gz
-# Run it once for each release, with that release's checkout. release-samples.sh and ReleasedSamplesTest open the archive.
-# The keys in it protect nothing.
+# Freezes one sample of everything that release 0.1.0 stores: RELEASES=FOLDER freeze-samples.sh ARCHIVE.tar.gz
+# FOLDER/0.1.0 is a built checkout of the release. release-samples.sh and ReleasedSamplesTest open the archive.
+# The keys in it protect nothing. freeze-0.2.0.sh does the same for the formats that the next release added.
 archive=$(realpath -m "${1:?name the archive to write}")
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=deploy/acceptance/postgres.sh
 . "$(dirname "$0")/postgres.sh"
-countersign="${RELEASED:?name the checkout of the release}/deploy/bin/countersign"
+countersign="$(realpath "${RELEASES:?name the folder with the checkouts of the releases}")/0.1.0/deploy/bin/countersign"
 mkdir "$work/files"
 cd "$work/files"
 
