@@ -44,9 +44,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
@@ -60,6 +62,7 @@ class HttpApiTest {
   private static final TestRing RING = Rings.SMALL;
   private static final byte[] DOCUMENT = "A charter party.".getBytes(StandardCharsets.UTF_8);
   private static final String UNKNOWN_ID = "0".repeat(64);
+  private static final int BODIES = 2;
 
   private static FakeNet net;
   private static TestCoordinator coordinator;
@@ -77,22 +80,25 @@ class HttpApiTest {
             folder,
             CoordinatorLimits.defaults(),
             disk -> new FaultyStore(disk, HttpApiTest::fault));
-    binding =
-        HttpApi.bind(
-                coordinator.system(),
-                coordinator.system(),
-                new HttpSetup(
-                    TestRing.COORDINATOR,
-                    RING.ring(),
-                    "127.0.0.1",
-                    0,
-                    HttpApiTest::engine,
-                    Clock.systemUTC(),
-                    limits(),
-                    MemoryRecords.from(RING.text())))
-            .toCompletableFuture()
-            .get(30, TimeUnit.SECONDS);
+    binding = bind(Duration.ofMinutes(5));
     operator = client(TestRing.REQUESTER);
+  }
+
+  private static ServerBinding bind(Duration bodyTime) throws Exception {
+    return HttpApi.bind(
+            coordinator.system(),
+            coordinator.system(),
+            new HttpSetup(
+                TestRing.COORDINATOR,
+                RING.ring(),
+                "127.0.0.1",
+                0,
+                HttpApiTest::engine,
+                Clock.systemUTC(),
+                limits(bodyTime),
+                MemoryRecords.from(RING.text())))
+        .toCompletableFuture()
+        .get(30, TimeUnit.SECONDS);
   }
 
   private static SSLEngine engine() {
@@ -399,32 +405,51 @@ class HttpApiTest {
 
   @Test
   void doesNotWaitForABodyThatTrickles() throws Exception {
-    try (Socket socket = trickle()) {
-      assertThat(firstLine(socket)).startsWith("HTTP/1.1 408");
+    ServerBinding impatient = bind(Duration.ofMillis(50));
+    try {
+      // A body that kept its slot after its time would make the last one a 503.
+      for (int i = 0; i <= BODIES; i++) {
+        try (Socket socket = trickle(impatient)) {
+          assertThat(firstLine(socket)).startsWith("HTTP/1.1 408");
+        }
+      }
+    } finally {
+      impatient.unbind().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
   }
 
   @Test
   void readsFewBodiesAtTheSameTime() throws Exception {
-    try (Socket first = trickle();
-        Socket second = trickle();
-        Socket third = trickle()) {
-      List<String> lines =
-          Stream.of(first, second, third)
-              .map(socket -> firstLine(socket).substring(0, 12))
-              .toList();
+    try (Socket first = trickle(binding);
+        Socket second = trickle(binding);
+        Socket third = trickle(binding)) {
+      Map<Socket, CompletableFuture<String>> lines = new HashMap<>();
+      for (Socket socket : List.of(first, second, third)) {
+        lines.put(
+            socket,
+            CompletableFuture.supplyAsync(
+                () -> firstLine(socket), task -> new Thread(task).start()));
+      }
 
-      assertThat(lines).containsOnlyOnce("HTTP/1.1 503").contains("HTTP/1.1 408");
+      CompletableFuture.anyOf(lines.values().toArray(CompletableFuture<?>[]::new)).join();
+      for (Map.Entry<Socket, CompletableFuture<String>> line : lines.entrySet()) {
+        if (!line.getValue().isDone()) {
+          line.getKey().getOutputStream().write(" ".repeat(99).getBytes(StandardCharsets.US_ASCII));
+        }
+      }
+
+      assertThat(lines.values().stream().map(line -> line.join().substring(0, 12)))
+          .containsExactlyInAnyOrder("HTTP/1.1 503", "HTTP/1.1 400", "HTTP/1.1 400");
     }
     assertThat(post(operator, body(request(), DOCUMENT)).statusCode()).isEqualTo(202);
   }
 
   /** A connection that has sent one byte of a hundred. */
-  private static Socket trickle() throws IOException {
+  private static Socket trickle(ServerBinding to) throws IOException {
     Socket socket =
         RING.tls(TestRing.REQUESTER)
             .getSocketFactory()
-            .createSocket("127.0.0.1", binding.localAddress().getPort());
+            .createSocket("127.0.0.1", to.localAddress().getPort());
     socket
         .getOutputStream()
         .write(
@@ -445,16 +470,10 @@ class HttpApiTest {
     }
   }
 
-  private static HttpSetup.Limits limits() {
+  private static HttpSetup.Limits limits(Duration bodyTime) {
     HttpSetup.Limits d = HttpSetup.Limits.defaults();
     return new HttpSetup.Limits(
-        d.bodyOctets(),
-        2,
-        Duration.ofSeconds(3),
-        d.idle(),
-        d.connections(),
-        d.waitMax(),
-        d.answer());
+        d.bodyOctets(), BODIES, bodyTime, d.idle(), d.connections(), d.waitMax(), d.answer());
   }
 
   private static SignedRequest request() {
