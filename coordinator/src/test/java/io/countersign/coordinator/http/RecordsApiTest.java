@@ -6,6 +6,7 @@ import akka.stream.javadsl.Tcp.ServerBinding;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.FakeNet;
 import io.countersign.coordinator.MemoryRecords;
+import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.TestCoordinator;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code /v1/records} over real TLS on loopback. Each test has its own ring. */
 class RecordsApiTest {
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = Rings.SMALL.copy();
   private final Ring ring = made.ring();
   private final MemoryRecords records = new MemoryRecords();
   private final FakeNet net = new FakeNet(made);

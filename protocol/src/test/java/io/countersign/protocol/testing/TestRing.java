@@ -211,6 +211,11 @@ public final class TestRing {
     return Ring.pinned(text, pin());
   }
 
+  /** Returns the same parties and keys with a {@link #freshRing}, without dealing again. */
+  public TestRing copy() {
+    return new TestRing(freshRing(), text, identities, agreements, cards, dealings, certificates);
+  }
+
   /** The change as the ring's next record, signed by the swa key. */
   public String next(Ring inForce, RingChange change) {
     Jws.Unsigned unsigned = RingChange.unsigned(inForce, change.record(Instant.now()));

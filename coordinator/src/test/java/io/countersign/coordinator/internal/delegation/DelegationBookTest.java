@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.delegation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.coordinator.Rings;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.internal.node.Handlers;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the limits of the book, and what it says about time. */
 class DelegationBookTest {
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = Rings.SMALL.copy();
   private final Ring ring = made.ring();
   private final TestPeople people = new TestPeople(made);
   private final TestDelegation delegation = new TestDelegation(people, ring);

@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.internal.event.EvidenceWriter;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AgentKind;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
 class PeopleTest {
   private static final List<String> ALL = List.of("device-1", "device-2", "device-3");
 
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = Rings.SMALL.copy();
   private final Ring ring = made.ring();
   private final TestPeople people = new TestPeople(made);
   private final RequestBench bench = new RequestBench(made);

@@ -329,7 +329,7 @@ class RequestCoreTest {
 
   @Test
   void line27BringsASignedRecordOfTheRingWhoeverAskedForIt() {
-    TestRing own = TestRing.of(2, 3, 2, 2);
+    TestRing own = Rings.SMALL.copy();
     RequestBench bench = new RequestBench(own);
     List<String> brought = new ArrayList<>();
     bench.submitRecord(RingChange.of(own.ring()).revoke("agent-3-1"));
@@ -359,7 +359,7 @@ class RequestCoreTest {
   class WaitingToAsk {
     @Test
     void line42EndsWhatARevokedRequesterAskedFor() {
-      TestRing own = TestRing.of(2, 3, 2, 2);
+      TestRing own = Rings.SMALL.copy();
       RequestBench bench = new RequestBench(own);
       bench.submit("parallel");
       own.take(own.ring(), RingChange.of(own.ring()).revoke(TestRing.REQUESTER));
@@ -373,7 +373,7 @@ class RequestCoreTest {
 
     @Test
     void line42EndsWhatADeletedKeyShouldSign() {
-      TestRing own = TestRing.of(2, 3, 2, 2);
+      TestRing own = Rings.SMALL.copy();
       RequestBench bench = new RequestBench(own);
       bench.submit("parallel");
       own.take(own.ring(), RingChange.of(own.ring()).deleteKey(TestRing.MAIN));
@@ -386,7 +386,7 @@ class RequestCoreTest {
 
     @Test
     void line42EndsARecordWhoseTurnIsOver() {
-      TestRing own = TestRing.of(2, 3, 2, 2);
+      TestRing own = Rings.SMALL.copy();
       RequestBench bench = new RequestBench(own);
       bench.submitRecord(RingChange.of(own.ring()).revoke("agent-3-1"));
       bench.tick(Duration.ofMillis(1));

@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.evidence.Custody;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests open and journaled requests when their key is reshared. */
 class ResharedKeyTest {
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = Rings.SMALL.copy();
   private final Ring ring = made.ring();
   private final RequestBench bench = new RequestBench(made);
 

@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.testing.TestPurposes;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests open and journaled requests when their key's purposes change. */
 class RevisedKeyTest {
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = Rings.SMALL.copy();
   private final RequestBench bench = new RequestBench(made);
 
   @Test
