@@ -3,6 +3,7 @@ package io.countersign.protocol.engine;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -10,10 +11,15 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that only one package calls native code. */
 class JnaBoundaryTest {
-  private final JavaClasses countersign =
-      new ClassFileImporter()
-          .withImportOption(new ImportOption.DoNotIncludeTests())
-          .importPackages("io.countersign");
+  private static final JavaClasses CLASSES =
+      ArchConfiguration.withThreadLocalScope(
+          configuration -> {
+            // The rules need only the names of the libraries' classes.
+            configuration.setResolveMissingDependenciesFromClassPath(false);
+            return new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .importPackages("io.countersign");
+          });
 
   @Test
   void onlyTheEngineKnowsJnaAndConscrypt() {
@@ -23,7 +29,7 @@ class JnaBoundaryTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("com.sun.jna..", "org.conscrypt..")
-        .check(countersign);
+        .check(CLASSES);
   }
 
   @Test
@@ -33,6 +39,6 @@ class JnaBoundaryTest {
         .haveSimpleNameStartingWith("Libcrypto")
         .should()
         .bePackagePrivate()
-        .check(countersign);
+        .check(CLASSES);
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Keeps the mathematics free of dependencies on actors and other frameworks. */
 class ThresholdRsaArchitectureTest {
   private static final String MATHEMATICS = "io.countersign.protocol.thresholdrsa..";
-  private final JavaClasses classes =
+  private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .importPath(Path.of("target/classes/io/countersign/protocol/thresholdrsa"));
 
@@ -23,7 +23,7 @@ class ThresholdRsaArchitectureTest {
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(MATHEMATICS, "java..", "org.jspecify..")
-        .check(classes);
+        .check(CLASSES);
   }
 
   @Test
@@ -40,6 +40,6 @@ class ThresholdRsaArchitectureTest {
             "com.sun.jna..",
             "java.net..",
             "java.nio.file..")
-        .check(classes);
+        .check(CLASSES);
   }
 }
