@@ -34,8 +34,12 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
-    <!-- Tests end before most of what the optimizing compiler does would pay; BigInteger still gets there. -->
-    <argLine>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=400000</argLine>
+    <!-- Tests end before most of what the optimizing compiler does would pay, so it starts late and gets no profiles. -->
+    <tests.jit.late>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=400000</tests.jit.late>
+    <tests.jit.unprofiled>-XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileBranches -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts</tests.jit.unprofiled>
+    <!-- Big numbers, curves and hashes need it, and get there early. -->
+    <tests.jit.early>-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.05 -XX:CompileCommand=CompileThresholdScaling,sun.security.util.math.*::*,0.05 -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.05</tests.jit.early>
+    <argLine>-XX:+UseSerialGC ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early}</argLine>
     <akka.version>2.8.5</akka.version>
     <akka.http.version>10.5.3</akka.http.version>
     <jackson.version>2.21.8</jackson.version>
