@@ -31,9 +31,18 @@ import org.jspecify.annotations.Nullable;
  * and produces the same evidence. The caller closes the card.
  */
 public final class OwnHand {
-  /** The checks that may fail at one of a person's devices and pass at another. */
+  /**
+   * The checks that may fail at one of a person's devices and pass at another. {@code request:key}
+   * fails at a device that still awaits its share from a resharing.
+   */
   private static final Set<String> OF_ONE_DEVICE =
-      Set.of("ask:device", "request:device", "agent:key", "approval:device", "approval:key");
+      Set.of(
+          "ask:device",
+          "request:device",
+          "request:key",
+          "agent:key",
+          "approval:device",
+          "approval:key");
 
   private final Ring ring;
   private final Ring.Agent agent;

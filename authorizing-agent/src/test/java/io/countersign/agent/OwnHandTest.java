@@ -8,19 +8,24 @@ import static io.countersign.agent.Asking.RING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +98,38 @@ class OwnHandTest {
               EvidenceException.class,
               () -> person.approve(request.id(), request.jws().text(), Octets.of(DOCUMENT)));
       assertThat(refused).hasMessageContaining("was deleted");
+    }
+  }
+
+  @Test
+  void approvesAtTheOldDevicesWhileANewOneAwaitsItsShare(@TempDir Path folder) {
+    Ring ring = RING.freshRing();
+    TestPeople people = new TestPeople(RING);
+    List<String> team = List.of("ada", "bo");
+    people.take(ring, people.handOver(ring, "ada", "bo"));
+    RingChange order = RingChange.of(ring);
+    order.put(new TestResharing(RING).newDevice("newcomer"));
+    for (RingRecord.AgentEntry at : ring.record().agents()) {
+      if (team.contains(at.name()) && at.device().equals(DEVICE)) {
+        order.put(
+            new RingRecord.AgentEntry(
+                at.name(), "newcomer", "", at.userKey(), at.notAfter(), false, List.of()));
+      }
+    }
+    List<Custody.Holder> holders =
+        Stream.of(DEVICE, "device-2", "newcomer")
+            .map(device -> new Custody.Holder(device, 2, team))
+            .toList();
+    people.take(ring, order.reshare(TestRing.MAIN, 2, holders));
+    Path file = folder.resolve("ada.p12");
+    Card.create(file, "ada", PIN, people.card("ada"));
+    SignedRequest request = Asking.request(1);
+
+    try (Card card = Card.open(file, "ada", PIN)) {
+      assertThat(
+              new OwnHand(ring, card, () -> NOW)
+                  .predecessors(request.id(), request.jws().text(), Octets.of(DOCUMENT), Map.of()))
+          .containsOnlyKeys(DEVICE, "device-2", "device-3");
     }
   }
 
