@@ -149,11 +149,12 @@ async function atDesk(me, principal, certificate, act, opened, options) {
  * delegate's use may replace that key between question and answer.
  * @param {Person} me @param {string} node @param {string} copy @param {string} principal @param {object} call
  */
-async function supplying({ ring, card, post }, node, copy, principal, call) {
+async function supplying(me, node, copy, principal, call) {
+  const { ring, card } = me;
   const context = await sha256(enc('countersign/delegated-key', fromHex(ring.genesis), node, copy));
   let key = { ephemeral: '', sealed: '' };
   for (let calls = 0; calls < 5; calls++) {
-    const { wanted: [wanted], signed, notes, missing, others } = await post(`/api/desk/${node}/v1/delegation/act`, { ...call, key });
+    const { wanted: [wanted], signed, notes, missing, others } = await me.post(`/api/desk/${node}/v1/delegation/act`, { ...call, key });
     if (!wanted) return { words: signed, notes, missing, others };
     const secret = await open(wanted.box, card, context);
     allow(secret, 'delegation:share',
