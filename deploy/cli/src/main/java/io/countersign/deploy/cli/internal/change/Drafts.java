@@ -106,9 +106,16 @@ final class Drafts {
     PrivateFiles.replace(latest(), new String(Json.write(stored), StandardCharsets.UTF_8));
   }
 
+  /** Returns the number of the last draft, if the ring has a record of that number by now. */
+  Optional<Long> finished(Ring ring) throws IOException {
+    return Files.exists(latest())
+        ? Optional.of(read(latest(), ring).record().sequence()).filter(n -> n <= ring.sequence())
+        : Optional.empty();
+  }
+
   /** Removes the last draft, unless it can still become the next record. */
   void forgetFinished(Ring ring) throws IOException {
-    if (Files.exists(latest()) && read(latest(), ring).record().sequence() <= ring.sequence()) {
+    if (finished(ring).isPresent()) {
       Files.deleteIfExists(latest());
     }
   }

@@ -9,11 +9,14 @@ import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Carries signed configuration records between a requester, the coordinator and local nodes. */
@@ -34,6 +37,22 @@ public final class RecordDelivery {
   public void fetch() throws IOException, InterruptedException {
     RecordSync.fetch(session);
     copyRecordsToNodes();
+  }
+
+  /** Fetches the records, and returns true if this one is among them. */
+  boolean isApplied(long sequence, Jws.Unsigned record) throws IOException, InterruptedException {
+    fetch();
+    return session.ring().hash(sequence).equals(Optional.of(record.payload().sha256()));
+  }
+
+  /** Returns the configuration that a record has changed. */
+  Configuration before(long sequence) throws IOException, InterruptedException {
+    List<String> texts = RecordSync.texts(session);
+    Ring earlier = Ring.pinned(texts.get(0), session.ring().genesis());
+    for (String text : texts.subList(1, Math.toIntExact(sequence))) {
+      earlier.take(earlier.next(text));
+    }
+    return earlier.configuration();
   }
 
   /**

@@ -6,10 +6,12 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.Purposes;
@@ -200,6 +202,7 @@ public final class RingUpdater implements AutoCloseable {
             Console.say(
                 "nothing was changed, because record %s of ring %s already has this: %s"
                     .formatted(ring().sequence(), ring().name(), done));
+            renewLocksOfFinished();
           } else {
             Configuration before = ring().configuration();
             signAndSubmit(wanted.get(), warnings);
@@ -217,6 +220,16 @@ public final class RingUpdater implements AutoCloseable {
           whenActive.run();
           renewLocks(active); // The commit of a resharing can change cards too.
         });
+  }
+
+  /** People often approve while no command waits, and the coordinator applies the record. */
+  private void renewLocksOfFinished() throws IOException, InterruptedException {
+    Optional<Long> finished = drafts.finished(ring());
+    Custody custody = ring().policy().custody();
+    if (finished.isPresent()
+        && ring().keys().stream().anyMatch(key -> custody.isLocked(key.name()))) {
+      renewLocks(delivery.before(finished.get()));
+    }
   }
 
   private void renewLocks(Configuration before) throws IOException, InterruptedException {
@@ -355,7 +368,14 @@ public final class RingUpdater implements AutoCloseable {
     Requests.Wish wish =
         signatures.ofAdminKey(name, draft.unsigned().octets(), Purposes.ADMIN, validity);
     settleCompetitors(wish);
-    delivery.submit(draft.unsigned().with(signatures.obtain(wish).toByteArray()).text());
+    try {
+      delivery.submit(draft.unsigned().with(signatures.obtain(wish).toByteArray()).text());
+    } catch (ApiException e) {
+      // The coordinator applies a signed record by itself, and then refuses the repeated request.
+      if (!e.refused() || !delivery.isApplied(content.record().sequence(), draft.unsigned())) {
+        throw e;
+      }
+    }
     return draft.remaining();
   }
 

@@ -65,13 +65,8 @@ public final class ApproverOptions {
     }
     try (Session session = requester()) {
       RecordSync.refresh(session);
-      List<String> texts = new ArrayList<>();
-      for (long sequence = 0; sequence <= session.ring().sequence(); sequence++) {
-        Optional<String> stored = session.keys().records().text(sequence);
-        (stored.isPresent() ? stored : session.api().record(sequence)).ifPresent(texts::add);
-      }
       return reader.read(
-          new Records(session.ring().genesis(), texts),
+          new Records(session.ring().genesis(), RecordSync.texts(session)),
           sha256 -> new Attachments(session.access().coordinators()).get(sha256));
     }
   }

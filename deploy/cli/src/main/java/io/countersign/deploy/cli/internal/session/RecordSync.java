@@ -4,6 +4,8 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -59,5 +61,15 @@ public final class RecordSync {
           "record %s of the ring cannot be stored and will be fetched again next time: %s"
               .formatted(next.sequence(), e.getMessage()));
     }
+  }
+
+  /** Returns the records from 0 to the requester's current one. The caller must verify them. */
+  public static List<String> texts(Session session) throws IOException, InterruptedException {
+    List<String> texts = new ArrayList<>();
+    for (long sequence = 0; sequence <= session.ring().sequence(); sequence++) {
+      Optional<String> stored = session.keys().records().text(sequence);
+      (stored.isPresent() ? stored : session.api().record(sequence)).ifPresent(texts::add);
+    }
+    return texts;
   }
 }
