@@ -14,6 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -254,7 +255,8 @@ public final class BrokenRings {
 
   private static void loseShares(RingFolder ring) throws IOException {
     try (Stream<Path> shares = Files.list(device(ring).resolve("shares"))) {
-      Files.delete(shares.findFirst().orElseThrow());
+      // The last row of a share, which is not the one that the passphrase is tried on.
+      Files.delete(shares.max(Comparator.naturalOrder()).orElseThrow());
     }
   }
 

@@ -97,7 +97,14 @@ final class SharesAndCardsCheck {
           }
           ShareVault.vaultKey(device.shares(), key.name(), record, passphrase, Engines.best())
               .close();
-          held.add(key.name() + "/" + record.family().label());
+          String share = key.name() + "/" + record.family().label();
+          if (!ShareVault.has(device.shares(), key.name(), record)) {
+            return Diagnosis.wrong(
+                "shares",
+                "a file of share %s in %s is missing or damaged: restore it from the device's backup"
+                    .formatted(share, device.shares()));
+          }
+          held.add(share);
         }
       }
       if (!missed.isEmpty()) {
