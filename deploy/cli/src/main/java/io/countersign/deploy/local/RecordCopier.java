@@ -36,7 +36,10 @@ final class RecordCopier {
     for (RecordFolder coordinator : from) {
       if (Files.exists(coordinator.file(copied + 1))) {
         for (RecordFolder folder : targets) {
-          coordinator.copyTo(folder);
+          // Copying would create the directory of a node that was removed.
+          if (Files.isDirectory(folder.path().resolveSibling(""))) {
+            coordinator.copyTo(folder);
+          }
         }
         while (Files.exists(coordinator.file(copied + 1))) {
           copied++;
