@@ -54,7 +54,8 @@ final class DeviceSecrets {
     AGREEMENT_KEY,
     BEAT_KEY,
     SATELLITE_KEY,
-    PRIVATE_EXPONENT
+    PRIVATE_EXPONENT,
+    PRIME
   }
 
   /** A secret, whose bytes are never printed. */

@@ -22,11 +22,12 @@ import java.util.List;
 /** Opens a server-held key with the card file, its PIN and the node's folder. */
 final class HeldSecrets {
   private static final int SCALAR_BYTES = 32;
+  private static final int BASES = 1000;
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private HeldSecrets() {}
 
-  /** Returns the P-256 scalar and the RSA private exponent. */
+  /** Returns the P-256 scalar, and the RSA private exponent and primes. */
   static List<Secret> of(Path cardFile, Path pinFile, Path node) throws IOException {
     SmallCard card = field(JSON.readTree(cardFile.toFile()), "card", SmallCard.class);
     byte[] kek = card.pin().derive(Files.readString(pinFile).strip().toCharArray());
@@ -42,9 +43,33 @@ final class HeldSecrets {
     if (!BigInteger.TWO.modPow(product, key.getModulus()).equals(BigInteger.TWO)) {
       throw new IllegalStateException("the unwrapped bytes are not the card's private exponent");
     }
+    BigInteger p = factor(key.getModulus(), product.subtract(BigInteger.ONE));
     return List.of(
+        new Secret(Kind.PRIME, "p", magnitude(p)),
+        new Secret(Kind.PRIME, "q", magnitude(key.getModulus().divide(p))),
         new Secret(Kind.AGREEMENT_KEY, "scalar", Arrays.copyOf(both, SCALAR_BYTES)),
         new Secret(Kind.PRIVATE_EXPONENT, "private-exponent", exponent));
+  }
+
+  /** Finds a factor by a square root of 1, given a multiple of every number's order. */
+  private static BigInteger factor(BigInteger modulus, BigInteger order) {
+    for (int base = 2; base < BASES; base++) {
+      BigInteger root =
+          BigInteger.valueOf(base).modPow(order.shiftRight(order.getLowestSetBit()), modulus);
+      for (int i = 0; i < order.getLowestSetBit(); i++) {
+        BigInteger divisor = root.subtract(BigInteger.ONE).gcd(modulus);
+        if (!divisor.equals(BigInteger.ONE) && !divisor.equals(modulus)) {
+          return divisor;
+        }
+        root = root.multiply(root).mod(modulus);
+      }
+    }
+    throw new IllegalStateException("the modulus has no factor");
+  }
+
+  private static byte[] magnitude(BigInteger number) {
+    byte[] signed = number.toByteArray();
+    return signed[0] == 0 ? Arrays.copyOfRange(signed, 1, signed.length) : signed;
   }
 
   private static byte[] unwrap(SmallCard card, byte[] kek, JsonNode stored) {

@@ -33,7 +33,9 @@ final class HostileCoordinator {
                   Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER),
                   keys.agreement(),
                   clock);
-          HostileScript script = new HostileScript(name, keys, outbox, clock, folder, answers);
+          WholeCluster cluster = new WholeCluster(context.getSystem(), keys.ring());
+          HostileScript script =
+              new HostileScript(name, keys, outbox, cluster, clock, folder, answers);
           Thread thread = new Thread(script, "hostile");
           thread.setDaemon(true);
           thread.start();

@@ -63,19 +63,22 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * A malicious coordinator's attacks, each tried against every device. An honest request comes last,
- * to prove that the script would have seen a partial signature. The report goes to {@code
+ * A malicious coordinator's attacks, each tried against every device. An honest request follows, to
+ * prove that the script would have seen a partial signature. The report goes to {@code
  * run/hostile.txt}; its last line is {@code PASSED} or {@code BROKEN}.
  */
 final class HostileScript implements Runnable {
   private static final String MAIN = "main";
-  private static final long ANSWER_MILLIS = 4000;
+  private static final long ANSWER_MILLIS = 60_000;
+  private static final String LOCKED_OUT = "sender:locked-out";
+  private static final int MOST_FAILURES = 20;
   private static final long SILENCE_MILLIS = 700;
 
   private final String name;
   private final NodeKeys keys;
   private final Ring ring;
   private final Outbox outbox;
+  private final WholeCluster cluster;
   private final Clock clock;
   private final Path folder;
   private final BlockingQueue<Opened> answers;
@@ -90,6 +93,7 @@ final class HostileScript implements Runnable {
       String name,
       NodeKeys keys,
       Outbox outbox,
+      WholeCluster cluster,
       Clock clock,
       Path folder,
       BlockingQueue<Opened> answers) {
@@ -97,6 +101,7 @@ final class HostileScript implements Runnable {
     this.keys = keys;
     this.ring = keys.ring();
     this.outbox = outbox;
+    this.cluster = cluster;
     this.clock = clock;
     this.folder = folder;
     this.answers = answers;
@@ -130,6 +135,7 @@ final class HostileScript implements Runnable {
   }
 
   private void attack() throws InterruptedException {
+    cluster.await();
     awaitDevices();
     byte[] document = "a document that the agents approved".getBytes(StandardCharsets.UTF_8);
     long now = clock.instant().getEpochSecond();
@@ -176,6 +182,19 @@ final class HostileScript implements Runnable {
     votes(approved, document, plan, approvals);
     serial(approved, document, approvals);
     honest(approved, document, approvals);
+    if (Boolean.getBoolean("countersign.lock-out")) {
+      lockOut(approved, document);
+    }
+  }
+
+  /** Repeats one attack at the last device, the only one with lock-outs, until it has enough. */
+  private void lockOut(SignedRequest request, byte[] document) throws InterruptedException {
+    Plan plan = tools.plan(MAIN, SigningMode.PARALLEL, 4, List.of(3, 4, 5));
+    Prepare forged = prepare(request, document, plan, invented(request, device(5)));
+    for (int i = 0; i < MOST_FAILURES && report.indexOf(LOCKED_OUT) < 0; i++) {
+      refused("invented approvals, again and again", device(5), forged);
+    }
+    broken |= report.indexOf(LOCKED_OUT) < 0;
   }
 
   private void swapped(

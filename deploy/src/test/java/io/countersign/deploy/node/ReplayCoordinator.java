@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.wire.EnvelopeOpener;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
+import io.countersign.protocol.wire.ServerProtocol;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Set;
@@ -33,16 +34,25 @@ final class ReplayCoordinator {
           BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
           EnvelopeOpener opener =
               new EnvelopeOpener(
-                  name, keys.ring(), Set.of(Role.DEVICE, Role.AGENTS), keys.agreement(), clock);
+                  name,
+                  keys.ring(),
+                  Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER),
+                  keys.agreement(),
+                  clock);
+          WholeCluster cluster = new WholeCluster(context.getSystem(), keys.ring());
           ReplayScript script =
-              new ReplayScript(name, keys, outbox, clock, folder, heard, tries, seed);
+              new ReplayScript(name, keys, outbox, cluster, clock, folder, heard, tries, seed);
           Thread thread = new Thread(script, "replay");
           thread.setDaemon(true);
           thread.start();
           return Behaviors.receive(SealedEnvelope.class)
               .onAnyMessage(
                   message -> {
-                    heard.add(new Heard(opener.open(message), message));
+                    EnvelopeOpener.Opened opened = opener.open(message);
+                    // A message server's status is not a reply from its device.
+                    if (!(opened.message() instanceof ServerProtocol.ServerState)) {
+                      heard.add(new Heard(opened, message));
+                    }
                     return Behaviors.same();
                   })
               .build();

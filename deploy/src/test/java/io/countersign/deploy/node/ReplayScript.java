@@ -9,6 +9,7 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.EnvelopeSealer;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
+import io.countersign.protocol.wire.ServerProtocol;
 import io.countersign.protocol.wire.WireMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,12 +36,13 @@ import java.util.concurrent.TimeUnit;
 final class ReplayScript implements Runnable {
   private static final int KEPT = 4_096;
   private static final int HONEST_EVERY = 10;
-  private static final long ANSWER_MILLIS = 10_000;
+  private static final long ANSWER_MILLIS = 60_000;
   private static final long SILENCE_MILLIS = 1_500;
   private static final long LATER = 3_600_000;
 
   private final Ring ring;
   private final Outbox outbox;
+  private final WholeCluster cluster;
   private final Path run;
   private final BlockingQueue<Heard> heard;
   private final EnvelopeSealer sealer;
@@ -71,6 +73,7 @@ final class ReplayScript implements Runnable {
       String name,
       NodeKeys keys,
       Outbox outbox,
+      WholeCluster cluster,
       Clock clock,
       Path folder,
       BlockingQueue<Heard> heard,
@@ -80,6 +83,7 @@ final class ReplayScript implements Runnable {
     this.random = new Random(seed);
     this.ring = keys.ring();
     this.outbox = outbox;
+    this.cluster = cluster;
     this.run = folder.resolve("run");
     this.heard = heard;
     this.sealer =
@@ -111,9 +115,7 @@ final class ReplayScript implements Runnable {
   }
 
   private void attack() throws IOException, InterruptedException {
-    for (String node : nodes) {
-      await(node);
-    }
+    awaitNodes();
     for (int i = 0; i < tries && !broken; i++) {
       if (i % HONEST_EVERY == 0) {
         honest(nodes.get(random.nextInt(nodes.size())));
@@ -135,10 +137,15 @@ final class ReplayScript implements Runnable {
     while (Files.exists(run.resolve("half"))) {
       TimeUnit.MILLISECONDS.sleep(50);
     }
+    awaitNodes();
+    report.append("a device was killed half-way and came back\n");
+  }
+
+  private void awaitNodes() throws InterruptedException {
+    cluster.await();
     for (String node : nodes) {
       await(node);
     }
-    report.append("a device was killed half-way and came back\n");
   }
 
   /** Asks until there is an answer: the node may be starting. */
@@ -176,7 +183,19 @@ final class ReplayScript implements Runnable {
 
   private void deliver(String node, SealedEnvelope envelope) {
     keep(sent, new Sent(node, envelope));
-    outbox.send(node, envelope);
+    send(node, envelope);
+  }
+
+  /** A message server gets a new, valid wrapping, so that its device has to judge the envelope. */
+  private void send(String node, SealedEnvelope envelope) {
+    ring.messageServerOf(node)
+        .map(Ring.Party::name)
+        .ifPresentOrElse(
+            server -> {
+              var pass = ServerProtocol.Pass.of(new DeviceProtocol.Probe(0), envelope);
+              outbox.send(server, sealer.seal(server, pass));
+            },
+            () -> outbox.send(node, envelope));
   }
 
   private <T> void keep(List<T> list, T one) {
@@ -201,23 +220,23 @@ final class ReplayScript implements Runnable {
     Sent one = any(sent);
     SealedEnvelope envelope = one.envelope();
     switch (kind) {
-      case REPLAY -> outbox.send(one.to(), envelope);
-      case RETARGET -> outbox.send(otherThan(one.to()), envelope);
+      case REPLAY -> send(one.to(), envelope);
+      case RETARGET -> send(otherThan(one.to()), envelope);
       case REFLECT -> {
         Heard answer = any(answers);
         String author = answer.opened().from();
-        outbox.send(random.nextBoolean() ? author : otherThan(author), answer.raw());
+        send(random.nextBoolean() ? author : otherThan(author), answer.raw());
       }
       case REORDER -> {
         SealedEnvelope late = honestEnvelope(one.to(), ++id);
         open.remove(id);
         honest(one.to());
-        outbox.send(one.to(), late);
+        send(one.to(), late);
         keep(sent, new Sent(one.to(), late));
       }
       case SPLICE -> {
         SealedEnvelope other = any(sent).envelope();
-        outbox.send(
+        send(
             one.to(),
             new SealedEnvelope(
                 envelope.opening(),
@@ -228,7 +247,7 @@ final class ReplayScript implements Runnable {
                 other.sealed()));
       }
       case RENUMBER ->
-          outbox.send(
+          send(
               one.to(),
               new SealedEnvelope(
                   envelope.opening(),

@@ -20,11 +20,16 @@ import java.util.List;
  * default the node has a {@link KillSwitch} on its storage. Mode {@code hostile} runs a {@link
  * HostileCoordinator}, {@code "replay TRIES SEED"} a {@link ReplayCoordinator}, and {@code "liar
  * WAY"} a {@link LyingDevice}.
+ *
+ * <p>The node reports the software hash of the class path in the property {@code
+ * countersign.product}, so that heartbeat sources take it for the product.
  */
 public final class TestBuild {
   private TestBuild() {}
 
   public static void main(String[] args) {
+    String path = System.getProperty("java.class.path");
+    System.setProperty("java.class.path", System.getProperty("countersign.product", path));
     Path folder = Path.of(args[1]);
     System.exit(
         NodeMain.run(folder.resolve("node.conf"), Clock.systemUTC(), parts(args[0], folder)));
