@@ -14,6 +14,8 @@ export function start(...words) {
     stdout: '',
     output: '',
     type: (line) => child.stdin.write(`${line}\n`),
+    /** Waits for the end, and returns the exit code. */
+    ended: async () => (await closed)[0],
     /** Waits for the end, and requires this exit code. */
     async exits(wanted) {
       const [code] = await closed;

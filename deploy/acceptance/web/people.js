@@ -124,12 +124,12 @@ export async function openRequest({ page }, text, look = () => {}) {
   await page.getByRole('heading', { name: 'Your decision' }).waitFor();
 }
 
-/** Approves the request whose sheet is open, or refuses it if a reason is given. */
-export async function decide({ page }, reason) {
+/** Approves the request whose sheet is open, or refuses it if a reason is given. The sheet may be that of a `principal`. */
+export async function decide({ page }, reason, principal = 'You') {
   await press(page, reason ? 'Refuse' : 'Approve');
   if (reason) await page.getByLabel('Reason').fill(reason);
   await press(page, reason ? 'Sign the refusal' : 'Sign the approval');
-  await reach(page, page.getByText(`You ${reason ? 'refused' : 'approved'} this request`));
+  await reach(page, page.getByText(`${principal} ${reason ? 'refused' : 'approved'} this request`));
 }
 
 export async function signOut({ page }) {

@@ -1,0 +1,36 @@
+# shellcheck shell=bash disable=SC2154
+# A device, its message server or the coordinator is killed at one write to its log or journal: before it, after it, or after its sync.
+# Only t devices run, so none can be replaced. Each request gets its signature, and no device logs two answers for one attempt.
+cases=(
+  'amber parallel 1 after-write' 'amber serial 2 after-sync' 'amber-server parallel 1 before-write'
+  'coordinator parallel 2 after-sync' 'coordinator serial 5 before-write' 'coordinator parallel 7 after-write'
+)
+if [ -n "${FULL:-}" ]; then
+  cases=({amber,amber-server}' '{parallel,serial}' '{1..4}' '{before-write,after-write,after-sync}
+    'coordinator '{parallel,serial}' '{1..12}' '{before-write,after-write,after-sync})
+fi
+kill_nodes dolomite
+for node in amber amber-server coordinator; do run_test_build $node kill; done
+
+killed=()
+for case in "${cases[@]}"; do
+  read -r node mode write point <<<"$case"
+  await_up amber basalt cobalt ada dora
+  echo "$write $point" >"$nodes/$node/run/kill"
+  file=$(document)
+  eventually cs sign "$file" --mode "$mode" --wait 60
+  verifies "$file"
+  # The node deletes the file before it dies. A request may need fewer writes than a case names.
+  rm "$nodes/$node/run/kill" 2>/dev/null || killed+=("$node")
+done
+for node in amber amber-server coordinator; do [[ " ${killed[*]} " == *" $node "* ]] || fail "$node was never killed"; done
+say "${#killed[@]} kills in ${#cases[@]} cases"
+
+for device in amber basalt cobalt; do
+  entries $device | jq -es 'map(select(.body.attempt? != null)) | group_by([.request, .body.attempt])
+    | length > 0 and all(.[]; (map(.body.header // empty) | unique | length) < 2 and (map(.body.y // empty) | unique | length) < 2)' >/dev/null ||
+    fail "$device answered one attempt in two ways"
+done
+run_product amber amber-server coordinator
+start_nodes dolomite emerald
+await_up "${devices[@]}"

@@ -1,0 +1,412 @@
+# shellcheck shell=bash disable=SC2034 # The variables are for the steps.
+# The library of the scenarios and of the checks beside them. It adds to lib.sh, which has fail, expect, until_true and the clean-up.
+# shellcheck source=deploy/acceptance/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+scenarios=$root/deploy/acceptance/scenarios
+web=$root/deploy/acceptance/web
+softhsm=/usr/lib/softhsm/libsofthsm2.so
+# Every wait has this limit, in seconds. It only ends a step that hangs.
+limit=${LIMIT:-240}
+# The optimizing compiler pays only for what runs long, and for big numbers.
+late_jit=(-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=300000
+  -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.05'
+  '-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.05'
+  -XX:+UnlockDiagnosticVMOptions -XX:-C1Profile{Branches,Calls,VirtualCalls,InlinedCalls,Checkcasts})
+# A node that reserves less address space has a smaller core.
+small_core=-XX:CompressedClassSpaceSize=96m
+umask 077
+export LC_ALL=C.UTF-8 no_proxy='*'
+unset COUNTERSIGN_RING COUNTERSIGN_CARD COUNTERSIGN_PIN_FILE COUNTERSIGN_CONNECTION
+
+# --- State of a scenario
+
+public_key=$work/main.pem
+
+# work_in DIRECTORY: replaces the temporary directory.
+work_in() {
+  rmdir "$work"
+  work=$1 COUNTERSIGN_HOME=$1/home nodes=$1/home/rings/local/nodes public_key=$1/main.pem
+}
+# remember NAME=VALUE...: exports the variables, in later steps too.
+remember() {
+  export "${@?}"
+  printf 'export %q\n' "$@" >>"$work/environment"
+}
+# use_ring HOME NAME
+use_ring() { remember "COUNTERSIGN_HOME=$1" "COUNTERSIGN_RING=$2" "nodes=$1/rings/$2/nodes" "public_key=$work/$2-main.pem"; }
+# next NAME: counts from 1.
+next() { echo >>"$work/$1.count" && wc -l <"$work/$1.count"; }
+# A loopback address below the ports that local rings and outgoing connections get.
+free_address() {
+  local port
+  while port=$((12000 + $(next port))) && (: <"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do :; done
+  echo "127.0.0.1:$port"
+}
+# release VERSION: prints the launcher of that release.
+release() { echo "${RELEASES:?name the directory of the built releases, as .ci/run does}/$1/deploy/bin/countersign"; }
+# newest FILE...
+newest() { stat -c '%.Y %n' "$@" | sort -n | tail -n 1 | cut -d' ' -f2-; }
+# The tarball of this build.
+tarball() { compgen -G "$root/deploy/target/countersign-*.tar.gz" || fail "there is no tarball: run 'mvn -Pdist -DskipTests package'"; }
+
+# --- Commands
+
+# product_path [CHECKOUT]: the class path that its launcher uses.
+product_path() {
+  local target=${1:-$root}/deploy/target
+  local main=("$target"/deploy-*[0-9T].jar)
+  printf '%s\n' "${main[-1]}" "$target"/lib/*.jar | grep -v /deploy-lab- | paste -sd:
+}
+stop_command_server() {
+  [ ! -f "$work/commands/pid" ] || kill -9 "$(cat "$work/commands/pid")" 2>/dev/null || true
+  rm -rf "$work/commands"
+}
+# use_build LAUNCHER: cs runs that build from now on.
+use_build() {
+  stop_command_server
+  remember "LAUNCHER=$1"
+}
+# Exports CS, a program that runs a command as cs does.
+start_command_server() {
+  export LAUNCHER=${LAUNCHER:-$countersign} CS=$scenarios/command.sh COMMAND_SERVER=$work/commands COMMAND_DIRECTORY=$work/step
+  local checkout=${LAUNCHER%/deploy/bin/countersign}
+  mkdir "$COMMAND_SERVER" 2>/dev/null || return 0
+  mkfifo "$COMMAND_SERVER/calls"
+  (
+    cd "$COMMAND_DIRECTORY" || exit
+    java -Xmx1g -XX:+UseSerialGC "${late_jit[@]}" \
+      --enable-native-access=ALL-UNNAMED --add-opens java.base/java.util=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 \
+      "-XX:SharedArchiveFile=$checkout/deploy/target/countersign.jsa" "-Dcountersign.archive=$checkout/deploy/target/countersign.jsa" \
+      -Dcountersign.log=WARN -Dcountersign.log.form=text -cp "$(product_path "$checkout")" \
+      "$root/deploy/src/test/java/io/countersign/deploy/cli/CommandServer.java" "$COMMAND_SERVER/calls" >"$COMMAND_SERVER/log" 2>&1 3>&- &
+    echo $! >"$COMMAND_SERVER/pid"
+  )
+}
+# cs ARGUMENT...: runs a countersign command; see command.sh. "$countersign" always starts a process.
+cs() {
+  start_command_server
+  "$CS" "$@"
+}
+# test_program CLASS ARGUMENT...: runs a main class of the tests, named without io.countersign.
+test_program() {
+  java "${late_jit[@]}" -Xmx256m -XX:+UseSerialGC "-XX:SharedArchiveFile=$root/deploy/target/countersign.jsa" \
+    -cp "$(product_path):$(test_classpath)" "io.countersign.$1" "${@:2}"
+}
+# node_packages DIRECTORY: installs those of its lock file.
+node_packages() { [ -d "$1/node_modules" ] || npm ci --prefix "$1" --ignore-scripts --no-audit --no-fund; }
+# browse SPEC: runs web/SPEC.spec.js, in which people use Chromium.
+browse() {
+  node_packages "$web"
+  start_command_server
+  COUNTERSIGN=$CS node "$web/$1.spec.js" || fail "$1.spec.js"
+}
+
+# --- Assertions. They leave the command's output in the file 'said'. A pattern is a basic regular expression.
+
+excerpt() { tail -n 25 "$1" | cut -c1-400; }
+# tells STATUS PATTERN COMMAND...: true if the command exits so, and its output has the pattern. STATUS is a glob, such as [45].
+tells() {
+  got=0
+  "${@:3}" >said 2>&1 || got=$?
+  # shellcheck disable=SC2053
+  [[ $got == $1 ]] && { [ -z "$2" ] || grep -aq -- "$2" said; }
+}
+# says STATUS PATTERN COMMAND...
+says() { tells "$@" || fail "exit $got, want $1 and '$2': ${*:3}: $(excerpt said)"; }
+# must COMMAND...: it succeeds.
+must() { says 0 '' "$@"; }
+# soon STATUS PATTERN COMMAND...: as says, for a state that the ring reaches by itself.
+soon() {
+  local end=$((SECONDS + limit))
+  until tells "$@"; do
+    [ "$SECONDS" -lt "$end" ] || fail "still exit $got, want $1 and '$2': ${*:3}: $(excerpt said)"
+    sleep 0.5
+  done
+}
+# eventually COMMAND...
+eventually() { soon 0 '' "$@"; }
+# has FILE PATTERN...
+has() {
+  local pattern
+  for pattern in "${@:2}"; do grep -aq -- "$pattern" "$1" || fail "$1 lacks '$pattern': $(excerpt "$1")"; done
+}
+# lacks FILE PATTERN
+lacks() { ! grep -aq -- "$2" "$1" || fail "$1 has '$2': $(grep -a -- "$2" "$1" | head -n 5)"; }
+# absent FILE...
+absent() {
+  local file
+  for file; do [ ! -e "$file" ] || fail "$file exists"; done
+}
+# none WHAT COMMAND...: the command prints nothing.
+none() { [ -z "$("${@:2}")" ] || fail "$1: $("${@:2}")"; }
+# json FILTER COMMAND...: true if the filter holds for what the command prints with --format json.
+json() { "${@:2}" --format json 2>/dev/null | jq -e "$1"; }
+# verifies FILE [PUBLIC_KEY]: openssl accepts FILE.sig, by default under the public key that main had at first.
+verifies() { openssl dgst -sha256 -verify "${2:-$public_key}" -signature "$1.sig" "$1" >/dev/null || fail "openssl rejects $1.sig"; }
+# Keeps the public key of main.
+keep_public_key() { cs key public main >"$public_key" 2>/dev/null; }
+# document: writes a file with new content, and prints its name.
+document() {
+  local name
+  name=document-$(next document)
+  echo "the $name" >"$name"
+  echo "$name"
+}
+# signs [OPTION...]: the ring's machines approve a new document, and openssl accepts the signature of main. Its name is in $file.
+signs() {
+  file=$(document)
+  must cs sign "$file" --wait "$limit" "$@"
+  verifies "$file"
+}
+# signs_with KEY [OPTION...]
+signs_with() {
+  cs key public "$1" >"$1.pem" 2>/dev/null
+  public_key=$1.pem signs --key "$@"
+}
+
+# --- Requests in the background
+
+# start_load [OPTION...]: one document after another is signed and verified, in both modes, until stop_load.
+start_load() {
+  rm -rf "$work/load"
+  mkdir "$work/load"
+  load "$@" >"$work/load/log" 2>&1 &
+}
+load() {
+  local n modes=(parallel serial)
+  cd "$work/load" || return
+  for n in $(seq 500); do
+    [ ! -e enough ] || break
+    echo "load $n, $(next load)" >"$n"
+    if ! "${LOADER:-$countersign}" sign "$n" --mode "${modes[n % 2]}" --wait 10m "$@" ||
+      ! openssl dgst -sha256 -verify "$public_key" -signature "$n.sig" "$n"; then
+      touch lost
+      break
+    fi
+    touch "$n.ok"
+    sleep 3 # Leaves the processors to the change under test.
+  done
+  touch ended
+}
+load_count() { find "$work/load" -name '*.ok' | wc -l; }
+load_passed() { [ -e "$work/load/ended" ] || [ "$(load_count)" -gt "$1" ]; }
+none_lost() { [ ! -e "$work/load/lost" ] || fail "a request was refused or lost: $(tail "$work/load/log")"; }
+# load_goes_on [COUNT]: that many more documents are signed.
+load_goes_on() {
+  eventually load_passed $(($(load_count) + ${1:-1} - 1))
+  none_lost
+}
+stop_load() {
+  touch "$work/load/enough"
+  eventually test -e "$work/load/ended"
+  none_lost
+  say "$(load_count) documents were signed meanwhile; none was refused or lost"
+}
+
+# --- Nodes
+
+# is NAME STATE: status shows a device or approver so.
+is() { json ".. | objects | select(.name == \"$1\" and .state == \"$2\")" cs status; }
+# await_up NAME...
+await_up() {
+  local name
+  for name; do eventually is "$name" up; done
+}
+# kill_nodes, start_nodes, restart_nodes NODE...: in a local ring. A killed node stays down.
+kill_nodes() {
+  local node
+  for node; do must cs node kill "$node"; done
+}
+start_nodes() {
+  local node
+  for node; do must cs node start "$node"; done
+}
+restart_nodes() {
+  kill_nodes "$@"
+  start_nodes "$@"
+}
+# lose NODE: its process and its disk are gone.
+lose() {
+  says 0 'held down' cs node kill "$1"
+  mv "$nodes/$1" lost && rm -r lost
+}
+pid_of() { cut -d' ' -f1 "$nodes/$1/run/pid"; }
+# entries NODE: its audit log.
+entries() { cat "$nodes/$1"/log/log-*.jsonl; }
+# fingerprint [NODE]: the hash of record 0.
+fingerprint() { sed -n 's/^record .*sha256 = "\([0-9a-f]*\)".*/\1/p' "$nodes/${1:-amber}/node.conf"; }
+share_hashes() { find "$COUNTERSIGN_HOME" -name '*.share' -exec sha256sum {} + | cut -d' ' -f1 | sort; }
+processes_of_ring() { pgrep -f -- "$COUNTERSIGN_HOME/" || true; }
+# Coordinators that start together may each form a cluster. All but one then restart, to join the other's.
+is_one_cluster() {
+  local log
+  for log in "$nodes"/coordinator-*/run/node.log; do
+    grep -E 'Starting up|forming new cluster|Welcome from' "$log" | tail -n 1
+  done | grep -c 'Welcome from' | grep -qx 2
+}
+stop_ring() {
+  must cs down
+  none "processes are left" processes_of_ring
+}
+
+# run_node NAME COMMAND...: runs a node in the background, and again if it asks for that or is killed, as the systemd unit does.
+run_node() {
+  rm -f "$work/pids/$1.stop"
+  keep_running "$@" >>"$work/logs/$1.log" 2>&1 3>&- &
+  eventually test -s "$work/pids/$1"
+}
+keep_running() {
+  local status
+  trap - ERR
+  for _ in $(seq 200); do
+    MALLOC_ARENA_MAX=2 COUNTERSIGN_CLIENT_OPTS="-XX:TieredStopAtLevel=1 -XX:-UsePerfData $small_core" "${@:2}" &
+    echo $! >"$work/pids/$1"
+    wait $! && status=0 || status=$?
+    echo "$1 ended with $status"
+    [[ $status =~ ^(74|75|76|137)$ && ! -e $work/pids/$1.stop && ! -e $work/pids/all.stop ]] || break
+  done
+  rm -f "$work/pids/$1"
+}
+# end_nodes NAME...: kills what run_node started.
+end_nodes() {
+  local name
+  for name; do touch "$work/pids/$name.stop"; done
+  for name; do eventually has_ended "$name"; done
+}
+has_ended() { [ ! -e "$work/pids/$1" ] || { kill -9 "$(cat "$work/pids/$1")" && sleep 0.2 && [ ! -e "$work/pids/$1" ]; }; }
+
+# core PID FILE [GDB_OPTION...]: all of the process's memory, also what the kernel's core leaves out, after gdb's commands.
+core() {
+  gdb -nx -batch -iex 'set auto-solib-add off' -p "$1" -ex 'set pagination off' -ex 'set dump-excluded-mappings on' "${@:3}" \
+    -ex "shell cat /proc/$1/smaps >$2.smaps" -ex "gcore $2" -ex detach >"$2.log" 2>&1 || true
+  grep -q '^Saved corefile' "$2.log" || fail "gdb took no core; it needs the right to use ptrace: $(tail -n 3 "$2.log")"
+}
+
+# --- Other programs
+
+# Starts a PostgreSQL for this and the later steps. See postgres.sh.
+use_postgres() {
+  chmod a+x "$work" . # The server's user must be able to be in this directory.
+  # shellcheck source=deploy/acceptance/postgres.sh
+  . "$root/deploy/acceptance/postgres.sh"
+  remember "bins=$bins" "pg=$pg" "pg_port=$pg_port" "db_url=$db_url" "db_password=$db_password"
+  declare -f as_postgres pg_start pg_stop pg_sql undo >>"$work/environment"
+}
+# new_token LABEL PIN: a SoftHSM2 token. Processes that start after use_softhsm see it.
+new_token() { must softhsm2-util --init-token --free --label "$1" --so-pin 12345678 --pin "$2"; }
+use_softhsm() {
+  mkdir -p "$work/tokens"
+  echo "directories.tokendir = $work/tokens" >"$work/softhsm.conf"
+  remember "SOFTHSM2_CONF=$work/softhsm.conf" "COUNTERSIGN_PKCS11_MODULE=$softhsm"
+}
+# set_clock SECONDS_SINCE_1970: programs that start from now on have a clock that runs from that time.
+set_clock() {
+  local library
+  library=$(compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1') || fail "libfaketime is missing: apt-get install libfaketime"
+  stop_command_server
+  remember "FAKETIME=$(printf '%+d' $(($1 - $(LD_PRELOAD='' date +%s))))" "LD_PRELOAD=$library" \
+    FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1
+}
+real_clock() {
+  stop_command_server
+  remember LD_PRELOAD=
+}
+# listen_for_posts FILE: starts a web server that appends each body to the file, and prints its URL.
+listen_for_posts() {
+  test_program deploy.guards.HookListener "$1" "$1.port" >/dev/null 2>&1 3>&- &
+  eventually test -s "$1.port"
+  echo "http://127.0.0.1:$(cat "$1.port")"
+}
+stop_listening() { pgrep -f -- "HookListener $1" | xargs kill; }
+
+# --- People. Each has a home, a card, a PIN and an enrolment in $work/people, and the ring's connection file.
+
+# card_of NAME: the file, unless NAME.uri names a token.
+card_of() { cat "$work/people/$1.uri" 2>/dev/null || echo "$work/people/$1.card"; }
+# at NAME ARGUMENT...: runs a command as that person.
+at() {
+  local people=$work/people
+  COUNTERSIGN_HOME=$people/$1 COUNTERSIGN_CARD=$(card_of "$1") COUNTERSIGN_PIN_FILE=$people/$1.pin \
+  COUNTERSIGN_CONNECTION=$people/ring.connection cs "${@:2}"
+}
+# new_card NAME [OPTION...]
+new_card() {
+  mkdir -p "$work/people"
+  [ -e "$work/people/$1.pin" ] || echo "the PIN of $1" >"$work/people/$1.pin"
+  must at "$1" card new "$1" --output "$work/people/$1.enrol" --force "${@:2}"
+}
+new_cards() {
+  local name
+  for name; do new_card "$name"; done
+}
+# words_of NAME: what the person reads to the administrator.
+words_of() { cs card show "$work/people/$1.enrol" --format json | jq -r '.words | if type == "array" then join(" ") else . end'; }
+# with_cards NAME...: sets the array $cards to the options that present these cards.
+with_cards() {
+  local name
+  cards=()
+  for name; do cards+=(--card "$(card_of "$name")" --pin-file "$work/people/$name.pin"); done
+}
+share_connection() { must cs connection --output "$work/people/ring.connection" --force; }
+# ask ARGUMENT...: the requester's command must wait for people. Prints the request's id.
+ask() {
+  says 4 '' cs "$@" --wait 0
+  grep -oE '\b[0-9a-f]{64}\b' said | tail -n 1
+}
+# approve ID NAME...
+approve() {
+  local name
+  for name in "${@:2}"; do must at "$name" approve "$1" --yes; done
+}
+# Each person in $approvers approves all that their inbox shows as open.
+approve_open() {
+  local name id
+  for name in ${approvers:?}; do
+    must at "$name" inbox
+    for id in $(sed -n 's/^\([0-9a-f]\{64\}\)  open .*/\1/p' said | tac); do
+      # It may have ended since the list was made.
+      tells 0 '' at "$name" approve "$id" --yes || has said 'request:ended\|signing'
+    done
+  done
+}
+# approved ARGUMENT...: the command must wait for people. They approve what it asks, also consents and unlocking, until it is done.
+approved() {
+  says '[45]' '' cs "$@" --wait 0
+  finished "$@"
+}
+# finished ARGUMENT...: the same for a command that has already asked.
+finished() {
+  local end=$((SECONDS + limit))
+  until approve_open && tells 0 '' cs "$@" --wait 3; do
+    [[ $got == [45] && $SECONDS -lt $end ]] || fail "exit $got: $*: $(excerpt said)"
+  done
+  cp said finished
+  approve_open
+  mv finished said
+}
+
+# --- Imported keys
+
+# primes_of KEY_FILE: prints the two primes in hexadecimal, one in a line.
+primes_of() {
+  openssl rsa -in "$1" -noout -text | awk '/^[a-z]/ { if (inside) print ""; inside = /^prime[12]:/; next } inside { gsub(/[ :]/, ""); printf "%s", $0 }'
+}
+# signs_as_openssl KEY KEY_FILE FAMILY: the ring's signature is that of the whole key, and the ring says that the key was imported.
+signs_as_openssl() {
+  signs_with "$1"
+  must openssl dgst -sha256 -sign "$2" -out whole.sig "$file"
+  must cmp "$file.sig" whole.sig
+  must cmp "$1.pem" <(openssl pkey -in "$2" -pubout)
+  says 0 'existed whole once' cs key public "$1"
+  says 0 " $1 .*imported" cs status
+  has said "$1/$3"
+}
+
+# --- Stored rings of the releases
+
+# thaw VERSION: unpacks what that release stored into $work/VERSION, and sets the clock to three days later.
+thaw() {
+  mkdir "$work/$1"
+  tar -xzf "$root/deploy/src/test/resources/released/$1/samples.tar.gz" -C "$work/$1" --no-same-owner
+  set_clock $(($(cat "$work/$1/files/frozen-at") + 3 * 86400))
+}

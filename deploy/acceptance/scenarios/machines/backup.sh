@@ -1,0 +1,38 @@
+# shellcheck shell=bash disable=SC2154
+# A ring with fewer than t devices left is restored from backups, and signs under the same public key.
+# Damaged, foreign and stale backups and too few custodians are refused.
+people=$work/people
+new_cards north south west
+cp "$nodes/basalt/keys/shares.passphrase" passphrase
+CREDENTIALS_DIRECTORY=$work/credentials says 0 'basalt is in' \
+  cs backup amber basalt --custodians "$people/north.enrol,$people/south.enrol,$people/west.enrol" --need 2 --accept-enrolments -o usb
+basalt=$(echo usb/basalt-*.backup)
+! grep -qaFf passphrase "$basalt" || fail "the passphrase is readable in the backup"
+with_cards south west
+says 0 'key main: the share matches' cs backup verify usb/* "${cards[@]}"
+
+{ head -c -200 "$basalt" && printf 'eight...' && tail -c 192 "$basalt"; } >altered.backup
+says 6 'not as basalt signed it' cs restore altered.backup
+says 3 'another ring' cs restore "$basalt" --home elsewhere --fingerprint "$(printf '%064d' 0)"
+# The coordinator must know of entries that the backup lacks.
+backed_up=$(entries amber | wc -l)
+is_ahead() { signs && [ "$(witnessed amber)" -gt "$backed_up" ]; }
+eventually is_ahead
+lose amber
+lose basalt
+# The backup of amber has the passphrase that lay outside its directory.
+rm "$work/credentials/amber.shares"
+soon 0 'key main cannot sign\|devices 1 of 3' cs status
+with_cards north
+says 3 'needs 2 of its custodians' cs restore usb/* "${cards[@]}"
+absent "$nodes/amber"
+
+with_cards north west
+says 0 'restored amber, basalt' cs restore usb/* "${cards[@]}" --wait "$limit"
+signs
+says 0 '"node-rollback-accepted".*restored from backup' entries amber
+
+# The restore has refreshed the shares.
+eventually json 'all(.state == "stale")' cs backup list
+says 0 'amber .*stale.*countersign backup amber' cs status
+says 3 'is stale' cs backup verify "$basalt"

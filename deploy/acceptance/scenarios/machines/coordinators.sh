@@ -1,0 +1,12 @@
+# shellcheck shell=bash disable=SC2154
+# The only coordinator moves to PostgreSQL, two are added, and they serve without the first.
+use_postgres
+has_records() { [ "$(pg_sql 'SELECT count(*) FROM countersign_record')" -gt 0 ]; }
+must cs node configure coordinator --database-url "$db_url" --database-password-file "$db_password"
+eventually has_records
+signs
+must cs admin add-node second third --local --role coordinator --wait "$limit"
+kill_nodes coordinator
+signs
+says 0 'CRL 6, entries: 100004' cs ca crl --fetch --der
+stop_ring

@@ -1,0 +1,46 @@
+# shellcheck shell=bash disable=SC2154
+# The ring gains a requester and nodes, moves nodes and replaces their keys. No file is edited by hand.
+# The key 'pair' needs both amber and cobalt, so each of its signatures shows that both follow the change.
+words=$(cs node new ci --role requester --home ci 2>said)
+says 1 '' cs admin add-requester ci.join --key pair,swa --yes
+says 6 '' cs admin add-requester ci.join --key pair,swa --words "x$words"
+must cs admin add-requester ci.join --key pair,swa --words "$words"
+says 6 '' cs node install ci.welcome --home ci --fingerprint "$(printf '%064d' 0)"
+must cs node install ci.welcome --home ci --fingerprint "$(fingerprint)"
+signs_with pair --home ci
+
+# The devices come to depend on a new heartbeat source alone.
+must cs admin add-node beat --local --role heartbeat
+must cs admin guard --sources beat --need 1 --home ci
+says 5 '' cs admin add-node second --local --role coordinator
+
+must cs admin add-node bots --local --role agents
+echo 'version = 1, rules = [{ keys = [main] }]' >rules
+new_card bot
+with_cards bot
+must cs admin add-agent "$work/people/bot.enrol" --device amber --key main --node bots --rules rules --accept-enrolments
+eventually cs node configure bots "${cards[@]}"
+
+# Nodes get new keys, one of them after losing its disk.
+must cs admin replace-node beat --local
+lose bots
+must cs admin replace-node bots --local
+must cs node configure bots "${cards[@]}"
+# A node that is down while the only coordinator gets new keys would need the record as a file.
+await_up bot
+must cs admin replace-node coordinator --local --force
+signs_with pair
+for log in "$nodes"/coordinator/log "$nodes"/coordinator/log-*; do must cs audit verify "$log" --witness "$nodes/amber"; done
+
+must cs admin address amber "$(free_address)"
+signs_with pair
+await_up amber basalt cobalt bot
+must cs admin address coordinator "$(free_address)" --force
+signs_with pair --home ci
+await_up bot
+eventually cs doctor
+! grep -l fork-seen "$nodes"/*/log/*.jsonl || fail "a witness took a new log for a fork"
+must cs admin revoke bot --yes
+for node in bots pulse-1; do must cs admin revoke $node --yes; done
+soon 1 'revokes this node.*remove its directory' cs doctor
+for node in bots pulse-1; do lose $node; done

@@ -1,0 +1,29 @@
+# shellcheck shell=bash disable=SC2154
+# A key gets other purposes by a record, and earlier evidence stays valid.
+# signed FILE [OPTION...], refused FILE PATTERN
+signed() { must cs sign "$@" && verifies "$1"; }
+refused() { says 3 "$2" cs sign "$1" -o refused.sig; }
+
+: >empty
+truncate -s 2M large
+echo 'exports.answer = 42;' >index.js
+printf 'eyJhbGciOiJSUzI1NiJ9.e30' >token
+signed empty --evidence
+
+must cs admin purposes main document --digest-only false
+signed index.js
+refused large 'countersign admin purposes main document'
+refused token 'signing input of type jws'
+
+must openssl req -new -newkey rsa:2048 -nodes -keyout /dev/null -subj /CN=test -outform DER -out csr.der
+must openssl asn1parse -inform DER -in csr.der -strparse 4 -noout -out request-info
+must cs admin purposes main jws CSR
+must cs admin purposes main csr jws
+signed token --mode serial
+signed request-info --evidence
+refused index.js 'does not parse as csr'
+
+says 1 'x509, crl, ocsp' cs admin purposes main pdf
+must cs admin purposes main document
+signed large
+for file in empty request-info; do must cs verify $file $file.sig --evidence $file.evidence --ring "$(fingerprint)"; done

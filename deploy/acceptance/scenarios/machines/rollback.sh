@@ -1,0 +1,34 @@
+# shellcheck shell=bash disable=SC2154
+# A device that is put back to an old copy of its log halts, signs nothing, stays halted, and shows in an audit.
+# It signs again once an operator has accepted the loss.
+votes() { entries basalt | jq -s 'map(select(.kind == "vote")) | length'; }
+# True once the coordinator has recorded a head of basalt that comes after its part in a signature.
+is_witnessed() { [ "$(witnessed basalt)" -gt "$(entries basalt | jq -s 'map(select(.kind == "vote")) | last | .n')" ]; }
+
+kill_nodes cobalt
+cp -a "$nodes/basalt/log" old-log
+signs
+eventually is_witnessed
+kill_nodes basalt
+rm -r "$nodes/basalt/log"
+mv old-log "$nodes/basalt/log"
+says 6 'truncated or rolled back' cs audit verify "$nodes/basalt" --witness "$nodes/coordinator"
+
+votes_before=$(votes) waiting=$(document)
+# Pending, or unable to succeed once the coordinator has noticed that two devices are down.
+says '[45]' '' cs sign "$waiting" --wait 1
+start_nodes basalt
+eventually test -f "$nodes/basalt/run/given-up"
+halted_at=$(entries basalt | wc -l)
+says 65 '' "$countersign" node run --conf "$nodes/basalt/node.conf"
+grep -q 'node accept-rollback' said "$nodes/basalt/run/node.log" || fail "$(cat said)"
+[ "$(entries basalt | wc -l)" -eq "$halted_at" ] || fail "the halted device wrote to its log"
+[ "$(votes)" -eq "$votes_before" ] || fail "the restored device voted"
+
+must cs node accept-rollback basalt --reason 'disk failed' --yes
+says 0 '"kind":"node-rollback-accepted".*disk failed' entries basalt
+must cs sign "$waiting" --wait "$limit"
+says 1 'is running' cs node accept-rollback basalt --reason again --yes
+says 6 forked cs audit verify "$nodes/basalt" --witness "$nodes/agents-basalt"
+start_nodes cobalt
+await_up cobalt

@@ -1,0 +1,60 @@
+# shellcheck shell=bash disable=SC2154
+# The ceremony's cards are taken from their node, and people read, approve, refuse and withdraw with them at terminals.
+# A restart of the coordinator between two approvals loses nothing.
+ring=$COUNTERSIGN_HOME/rings/local
+# terminal NAME ARGUMENT...: it has the ring's record, a requester's keys and that card.
+terminal() { COUNTERSIGN_HOME=$PWD/$1 COUNTERSIGN_CARD=$1/$1.p12 COUNTERSIGN_PIN_FILE=$1/$1.pin cs "${@:2}"; }
+for name in ada alan anna; do
+  mkdir -p $name/rings/local
+  cp -a "$ring/ring.jws" "$ring/client" $name/rings/local/
+  mv "$nodes/agents-amber/keys/$name."* $name/
+done
+# People decide at amber and at cobalt, where nobody will. Machines answer at basalt.
+sed -i.machines -E 's/\{ agent = ("[a-z]+"), card = .*\}/{ agent = \1, policy = ask }/' "$nodes"/agents-{amber,cobalt}/node.conf
+sed -i 's/journal = journal/journal = journal, tokens = on/' "$nodes/coordinator/node.conf"
+CREDENTIALS_DIRECTORY=$work/credentials must cs up --wait 600
+
+head -c 3000 /dev/urandom >charter.pdf
+id=$(ask sign charter.pdf)
+soon 0 'waits for ada, alan, anna' cs status
+for name in ada alan; do
+  says 0 "^$id  open  .*charter.pdf, 3000 bytes" terminal $name inbox
+  terminal $name inbox "$id" --output $name/read.pdf 2>said | grep -v '^state\|^device\|^approv' >$name.sheet
+  must cmp $name/read.pdf charter.pdf
+done
+must cmp ada.sheet alan.sheet
+
+must terminal ada approve "$id" --non-interactive
+says 0 'waits for alan$' terminal anna refuse "$id" --reason 'I know the bearer'
+says 0 'waits for ada, alan$' terminal ada withdraw "$id"
+says 3 approval:refused terminal anna approve "$id"
+says 2 'no request' terminal ada approve "${id//[0-7]/8}"
+echo 00000000 >wrong.pin
+says 1 '' terminal ada approve "$id" --pin-file wrong.pin
+says 3 '' terminal ada approve "$id" --card alan/alan.p12 --agent nobody
+
+must terminal ada approve "$id"
+"$countersign" watch "$id" --wait 600 >watched 2>watch.log &
+watching=$!
+restart_nodes coordinator
+soon 0 '^you  *approved' terminal ada inbox "$id"
+must json '.decision == "approved"' terminal alan approve "$id"
+wait $watching || fail "watch: $(cat watch.log)"
+has watched "^$id signed$"
+must cs sign charter.pdf
+verifies charter.pdf
+says 3 request:ended terminal alan withdraw "$id"
+
+for name in ada alan anna; do mv $name/$name.* "$nodes/agents-amber/keys/"; done
+for node in agents-amber agents-cobalt; do mv "$nodes/$node"/node.conf{.machines,}; done
+restart_nodes agents-amber agents-cobalt
+
+# A monitor has only an access token and the coordinator's certificate.
+must cs token create monitor --output monitor.token
+cs token certificates >coordinators.pem
+port=$(sed -n 's/^ *api { host = "127.0.0.1", port = \([0-9]*\) }.*/\1/p' "$nodes/coordinator/node.conf")
+metrics() { curl -sS --cacert coordinators.pem -H "Authorization: Bearer $(cat monitor.token)" "https://127.0.0.1:$port/v1/metrics"; }
+soon 0 '^countersign_node_log_head_seconds{' metrics
+must cs token end monitor
+says 0 bad-token metrics
+await_up ada dora

@@ -1,0 +1,16 @@
+# shellcheck shell=bash disable=SC2154
+# A fourth device joins from its own machine, and the threshold becomes 3. People approve and sign while it is still absent.
+words=$(on dolomite join --device dolomite --address "$(free_address)" 2>said)
+change=(admin add-device dolomite.join --threshold 3 --words "$words")
+approve "$(ask "${change[@]}")" ada fay
+soon '[45]' dolomite.welcome cs "${change[@]}" --wait 1
+
+file=$(document)
+people_sign "$file"
+verifies "$file"
+
+says 0 'start it' on dolomite join dolomite.welcome --fingerprint "$(fingerprint)"
+boot dolomite
+finished "${change[@]}"
+for key in swa main nightly ca; do has said "^key $key is in epoch .*: 3 of amber, basalt, cobalt, dolomite$"; done
+locks main 'request; locked (.*): amber, basalt, cobalt, dolomite'

@@ -1,0 +1,30 @@
+# shellcheck shell=bash disable=SC2154
+# The running devices get a locked CA key by a second ceremony. People approve its root, a certificate and a revocation.
+echo 'version = 2, ring = team, lead = basalt
+keys = [ { name = ca, purposes = [ x509, crl, ocsp, csr ], bits = 2048, threshold = 2, quorum = 2 } ]' >keys.conf
+must cs admin add-key keys.conf --output keys.plan
+table=$(free_address)
+"$countersign" ceremony table keys.plan --listen "$table" --home "$PWD/table" 2>table.log &
+joined=($!)
+for device in amber basalt cobalt; do
+  "$countersign" join --plan "$(sha256sum <keys.plan | cut -c1-64)" --seat $device --table "$table" --home "$work/machines/$device" \
+    --accept-roster 2>$device.log &
+  joined+=($!)
+done
+for pid in "${joined[@]}"; do wait "$pid" || fail "the ceremony: $(tail ./*.log)"; done
+transcript=$(echo table/ceremonies/team-*/transcript)
+approved admin add-key "$transcript" --unlock request
+locks ca 'request; locked (2 of ada, bo, cy, dee): amber, basalt, cobalt'
+# Whichever byte of a transcript is changed, it is found.
+sample=(500)
+[ -z "${FULL:-}" ] || sample=()
+must test_program deploy.ceremony.EveryOctet "$transcript" "$seed" "${sample[@]}"
+
+approved ca init --subject 'CN=Team Root,O=Example' -o "$work/root.pem"
+for name in www mail; do
+  must openssl req -new -nodes -newkey ed25519 -keyout $name.key -out $name.csr -subj /CN=$name.example.com
+  approved ca issue $name.csr --profile server -o "$work/$name.pem"
+done
+approved ca revoke "$work/mail.pem" --reason key-compromise -o ca.crl
+says 0 'www.pem: OK' openssl verify -x509_strict -crl_check -CAfile "$work/root.pem" -CRLfile ca.crl "$work/www.pem"
+says 2 'certificate revoked' openssl verify -crl_check -CAfile "$work/root.pem" -CRLfile ca.crl "$work/mail.pem"

@@ -1,0 +1,9 @@
+# shellcheck shell=bash disable=SC2154
+# A refresh of a locked key files its own unlock request, and the new shares are locked too.
+approve "$(ask admin refresh main)" ada fay
+soon 5 'must unlock it' cs admin refresh main --wait 3
+id=$(grep -oE 'unlock it: request [0-9a-f]{64}' said | tail -n 1 | cut -d' ' -f4)
+for name in ada fay; do says 0 'nothing is signed' at $name approve "$id" --yes; done
+says 0 'key main is in epoch' cs admin refresh main --wait "$limit"
+has said 'signed receipts'
+[ "$(copy_yields emerald)" = nightly ] || fail "a copy of emerald yields '$(copy_yields emerald)'"

@@ -1,0 +1,10 @@
+# shellcheck shell=bash disable=SC2154
+# After all that, the ring signs the project's own tarball. One approver has a token, and each compares their own copy.
+cp "$(tarball)" countersign.tar.gz
+id=$(ask sign countersign.tar.gz)
+for name in bo fay; do must at $name approve "$id" --document "$(tarball)" --yes; done
+must cs sign countersign.tar.gz --evidence --wait "$limit"
+verifies countersign.tar.gz
+says 0 'fay (person)' cs verify countersign.tar.gz countersign.tar.gz.sig --evidence countersign.tar.gz.evidence
+for device in basalt cobalt dolomite emerald; do must cs audit verify "$(directory_of $device)"; done
+say "signed $(basename "$(tarball)"), SHA-256 $(sha256sum <countersign.tar.gz | cut -c1-64)"

@@ -1,0 +1,32 @@
+# shellcheck shell=bash disable=SC2154
+# A copy of a device yields no locked share. A restart voids a person's answers. One key goes through all unlock modes.
+# yields KEYS
+yields() { [ "$(copy_yields amber)" = "$1" ] || fail "a copy of amber yields '$(copy_yields amber)', want '$1'"; }
+cs key public nightly >nightly.pem
+says '[01]' '\[swa, main, ca\] are locked by approvers\|are locked by approvers' on amber doctor --all
+says 1 'file, arming or request' cs admin key-settings nightly --unlock never
+says 1 'nothing to unlock' cs unlock swa
+yields nightly
+
+id=$(ask admin refresh swa)
+says 0 'also unlocks the share of key swa' at ada approve "$id" --yes
+reboot_nodes amber basalt
+soon 0 'ada must approve again, to unlock amber, basalt' cs status
+approve "$id" dee ada
+says 0 'key swa is in epoch' cs admin refresh swa --wait "$limit"
+
+approved admin key-settings nightly --unlock arming
+locks nightly 'arming; locked (2 of ada, bo, cy, dee): amber, basalt, cobalt'
+yields ''
+file=$(document)
+says 5 'countersign unlock nightly' cs sign "$file" --key nightly --wait 1
+approved unlock nightly
+must cs sign "$file" --key nightly --wait "$limit"
+verifies "$file" nightly.pem
+locks nightly 'arming; armed: amber, basalt, cobalt'
+reboot_nodes amber
+locks nightly 'arming; armed: basalt, cobalt; locked (2 of ada, bo, cy, dee): amber'
+
+approved admin key-settings nightly --unlock file
+approved unlock nightly
+yields nightly

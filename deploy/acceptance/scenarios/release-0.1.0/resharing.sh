@@ -1,0 +1,37 @@
+# shellcheck shell=bash disable=SC2154
+# The keys that the release made go from 2-of-3 to 3-of-5 and back, and a device whose directory is deleted is replaced.
+# Documents are signed all the while, and openssl verifies each with the first public key.
+# becomes SHAPE ARGUMENT...: after the admin command, both keys have this shape and no earlier share file is left.
+becomes() {
+  local key
+  share_hashes >shares
+  [ -s shares ] || fail "no share files were found"
+  says 0 'signed receipts' cs admin "${@:2}" --wait 600
+  for key in main swa; do has said "^key $key is in epoch .*: $1\$"; done
+  lacks said 'no receipt yet\|without a share'
+  none "old share files are left" comm -12 shares <(share_hashes)
+  load_goes_on 2
+}
+
+must cs admin delete-key further --yes
+has_no_further_share() { [ -z "$(find "$nodes" -name 'further-*.share')" ]; }
+eventually has_no_further_share
+start_load
+becomes '3 of amber, basalt, cobalt, dolomite, emerald' add-device dolomite emerald --threshold 3
+if [ -n "${FULL:-}" ]; then
+  becomes '3 of amber, basalt, cobalt, dolomite, emerald, feldspar, garnet' add-device feldspar garnet
+  becomes '3 of amber, basalt, cobalt, dolomite, emerald' remove-device feldspar garnet
+fi
+becomes '2 of amber, dolomite, emerald' remove-device basalt cobalt --threshold 2
+absent "$nodes"/{,agents-}{basalt,cobalt}
+says 3 'could never sign again' cs admin remove-device amber dolomite
+lose amber
+becomes '2 of hematite, dolomite, emerald' replace-device amber --with hematite
+stop_load
+
+# The replacement signs, and early evidence still verifies.
+kill_nodes dolomite
+signs --evidence
+for signed in "$file" "$work/early"; do must cs verify "$signed" "$signed.sig" --evidence "$signed.evidence"; done
+cs key public main | cmp - "$public_key"
+must cs audit verify "$nodes/../removed/basalt" --witness "$nodes/coordinator"

@@ -1,0 +1,37 @@
+# shellcheck shell=bash disable=SC2154
+# After three years switched off, the ring starts, signs nothing, and names the next step. One command renews its cards and certificates.
+ring=$COUNTERSIGN_HOME/rings/embedded
+set_clock $(($(date +%s) + 1095 * 86400))
+must cs up --wait 600
+says 3 'cards have expired.*countersign admin renew --all' cs sign "$(document)" --wait 60
+says 0 'warning: the cards of .* expired on .*countersign admin renew --all' cs status
+says 1 'the TLS certificates of .* expired on .*countersign admin renew --all' cs doctor
+says 3 '' cs admin revoke cleo
+
+# Cobalt stands for a node on another machine that is down: its keys cannot be read, and it misses the record.
+kill_nodes cobalt
+mv "$nodes/cobalt/keys" keys
+says 0 'record [0-9]* of ring embedded' cs admin renew --all --wait "$limit"
+renewal=$(newest "$ring"/client/records/*.jws)
+request=$(entries coordinator | jq -r 'select(.kind == "signature-released") | .request' | tail -n 1)
+mv keys "$nodes/cobalt/keys"
+start_nodes cobalt
+eventually test -f "$nodes/cobalt/records/${renewal##*/}"
+kill_nodes amber
+signs
+lacks said warning
+start_nodes amber
+await_up amber
+
+# The only coordinator's key is replaced only by one that it provably holds.
+must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=coordinator -days 30 -keyout wrong.key -out wrong.pem
+says 3 'no proof that it holds the key' cs admin renew coordinator --certificate wrong.pem --stolen
+must cs admin renew coordinator --stolen --wait "$limit"
+
+# The renewal's evidence verifies offline.
+cp "$nodes/coordinator/journal/events.journal" journal
+must cs audit evidence "$request" journal --output record.evidence
+record=$(cat "$renewal")
+printf %s "${record%.*}" >record
+printf %s "${record##*.}" | jose b64 dec -i - >record.sig
+says 0 "as 'renewal-[0-9]*-of-embedded'" cs verify record record.sig --evidence record.evidence

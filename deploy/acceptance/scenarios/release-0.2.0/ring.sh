@@ -1,0 +1,30 @@
+# shellcheck shell=bash disable=SC2154
+# The release makes all of it.
+use_build "$(release 0.2.0)"
+remember 'approvers=ada bo'
+new_cards ada bo cy
+must cs up --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol" --wait 600
+share_connection
+keep_public_key
+
+echo 'version = 2, ring = local, lead = amber
+keys = [
+  { name = ca, purposes = [ x509, crl, ocsp, csr ], bits = 2048, threshold = 2, quorum = 2 }
+  { name = unwrap-main, purpose = unwrap, bits = 2048, threshold = 2, quorum = 2 }
+]' >keys.conf
+approved admin add-key keys.conf
+approved admin key-settings ca --unlock request
+approved ca init --subject 'CN=Released Root' -o "$work/root.pem"
+must openssl req -new -nodes -newkey ed25519 -keyout old.key -out old.csr -subj /CN=old.example.com
+approved ca issue old.csr --profile server -o "$work/old.pem"
+approved ca revoke "$work/old.pem" --reason key-compromise -o ca.crl
+
+# 'up' adds the service, its policy and its first unsealing, and each waits for people.
+has_service() { approve_open && cs up --service --wait 3; }
+eventually has_service
+echo 'Invoice 17: 1200 EUR' >"$work/invoice"
+eventually cs 'do' encrypt "${invoices[@]}" "$work/invoice"
+
+approved backup amber --custodians ada,bo,cy --need 2 -o "$work/usb"
+approved grant --count 500 --valid 1d
+must cs sign "$work/invoice" --grant --evidence

@@ -1,0 +1,38 @@
+# shellcheck shell=bash disable=SC2154
+# The ring that freeze-0.2.0.sh stored starts under this build. Its waiting requests, delegations, locks, CA and service go on.
+thaw 0.2.0
+files=$work/0.2.0/files
+use_ring "$work/0.2.0/home" team
+cp -a "$files/." .
+cp team-main.pem "$public_key"
+cp {ada,bo,cy}.{card,pin} "$people"
+rm -rf "${people:?}"/{ada,bo,cy}
+cp team.connection "$people/ring.connection"
+must cs up --service --wait 600
+
+# Ada has approved each of these, and bo has signed as one of two delegates.
+must at cy approve "$(cat waiting.id)" --for dee --yes
+must cs download "$(cat waiting.id)" --output waiting.sig --wait "$limit"
+for request in waiting-batch claims; do approve "$(cat $request.id)" bo; done
+must cs sign third fourth --valid 168 --wait "$limit"
+for file in waiting third fourth; do verifies $file; done
+must cs sign claims --as jws --valid 168 --wait "$limit"
+
+# The grant has one use left.
+signs --grant "$(cat grant.id)"
+says 3 'used up' cs sign "$(document)" --grant "$(cat grant.id)"
+approved unlock locked
+file=$(document)
+approved sign "$file" --key locked
+verifies "$file" team-locked.pem
+
+for sealed in invoice.enc invoice.rotated; do
+  must cs 'do' decrypt "${invoices[@]}" $sealed -o opened --force
+  must cmp opened invoice
+done
+must cs 'do' verify "${invoices[@]}" invoice
+says 0 'CRL 2, entries: 1' cs ca crl --key ca -o next.crl
+says 2 'certificate revoked' openssl verify -crl_check -CAfile root.pem -CRLfile next.crl old.pem
+with_cards ada bo
+must cs backup verify usb/*.backup "${cards[@]}"
+stop_ring

@@ -1,0 +1,47 @@
+# shellcheck shell=bash disable=SC2154
+# curl and 'do' call the service, and jose checks its outputs. A named key, the wrong direction and a cut stream are refused.
+# jose_verifies JWS OPTION...: with the published key that the JWS names.
+jose_verifies() {
+  answers 200 /v1/keys -H @local:demo
+  jq --arg kid "$(header "$1" kid)" '.keys[] | select(.kid == $kid)' body >key.jwk
+  must jose jws ver -i "$1" -k key.jwk "${@:2}"
+}
+
+begin_as_demo
+answers 200 /v1/do -H @local:demo --data @call.json
+jq -r .data body | base64 -d >"$work/first.jwe"
+opens local:demo "$work/first.jwe"
+refused 401 no-token /v1/do --data @call.json
+refused 400 bad-request /v1/do -H @local:demo --data "$(jq '.key = "invoices"' call.json)"
+refused 403 denied /v1/do -H @local:demo --data "$(jq '.from = "archive" | .to = "billing"' call.json)"
+head -c 5000000 /dev/urandom >backup
+call local:demo encrypt billing archive backup backup
+mv body backup.enc
+call local:demo decrypt billing archive backup backup.enc
+must cmp body backup
+head -c 4000000 backup.enc >backup.cut
+call local:demo decrypt billing archive backup backup.cut 422
+shows '.code == "decryption-failed"'
+
+answers 200 /v1/do -H @local:demo --data "$(jq '.op = "sign"' call.json)"
+jq -r .data body | base64 -d >data.jws
+jose_verifies data.jws -O payload
+must cmp payload invoice
+call local:demo sign pipeline customers artifact invoice
+mv body ring.jws
+jose_verifies ring.jws -I invoice
+says 1 '' jose jws ver -i ring.jws -k key.jwk -I call.json
+
+# The command that 'up --service' printed.
+cp invoice FILE
+read -ra printed <"$work/first-call"
+must cs "${printed[@]:1}"
+must cs 'do' decrypt "${invoices[@]}" FILE.enc -o FILE.again
+must cmp FILE.again FILE
+for op in sign verify; do must cs 'do' $op --from pipeline --to customers --type artifact FILE; done
+
+operate quiesce
+eventually health '.state == "stopped"'
+refused 503 stopped /v1/do -H @local:demo --data @call.json
+operate start
+answers 200 /v1/openapi.json

@@ -1,0 +1,24 @@
+# shellcheck shell=bash disable=SC2154
+# Coordinators are killed under load, and no request is lost or signed twice. The service follows the coordinator that takes over.
+# One of three refuses to serve, and goes on by itself when a second is back.
+kills=3
+[ -z "${FULL:-}" ] || kills=200
+must cs drill coordinators --kills $kills --seed "$seed"
+none "a request was signed twice" pg_sql \
+  "SELECT persistence_id FROM event_journal WHERE event_ser_manifest LIKE 'signed/%' GROUP BY persistence_id HAVING count(*) > 1"
+
+serving() { pg_sql 'SELECT coordinator FROM countersign_lease'; }
+first=$(serving)
+kill_nodes "$first"
+signs
+begin_as_demo
+next_policy
+call local:demo sign pipeline customers artifact invoice
+
+second=$(serving)
+kill_nodes "$second"
+waiting=$(document)
+soon '[1-9]' '1 of 3 coordinators' cs sign "$waiting" --wait 1
+start_nodes "$second"
+eventually cs sign "$waiting" --wait 10
+verifies "$waiting"

@@ -1,0 +1,27 @@
+# shellcheck shell=bash disable=SC2154
+# Callers log on with a local password, against slapd and against FreeRADIUS. Each has only its own direction.
+begin_as_demo
+head -c 18 /dev/urandom | base64 >billing.password
+billing=(--user local:billing --password-file billing.password)
+must cs service user add billing --group senders --password-file billing.password
+says 0 '^local:billing  senders$' cs service user list
+must cs 'do' encrypt "${invoices[@]}" "${billing[@]}" invoice -o billing.enc
+says 3 policy cs 'do' decrypt "${invoices[@]}" "${billing[@]}" billing.enc
+must cs service user remove billing --yes
+says 3 'password is wrong' cs 'do' encrypt "${invoices[@]}" "${billing[@]}" invoice -o removed.enc
+
+next_policy -e 's/"local:billing"/"group:ldap:senders"/; s/"local:archive"/"radius:archive"/'
+logon ldap:billing '' 401
+logon 'ldap:*' "$directory_password" 401
+logon radius:archive wrong 401
+logon ldap:billing "$directory_password"
+logon radius:archive "$directory_password"
+encrypts ldap:billing ldap.jwe
+opens radius:archive ldap.jwe
+call ldap:billing decrypt billing archive invoice ldap.jwe 403
+answers 200 /v1/logoff -H @ldap:billing -X POST
+call ldap:billing encrypt billing archive invoice invoice 401
+answers 200 /v1/metrics
+has body '^countersign_service_calls_total{op="decrypt",outcome="denied"} 2'
+cp radius:archive "$work/token"
+pgrep -f -- "$work/directories" | xargs kill

@@ -1,0 +1,43 @@
+# shellcheck shell=bash disable=SC2154
+# Two services of a second domain share PostgreSQL: tokens, ciphertexts and rotations of one work at the other, and not across domains.
+# One is revoked, and the Java client fails over to the other.
+begin_as_demo
+mv local:demo other-domain
+must "$countersign" admin add-node crypto-1 crypto-2 --local --role service --domain shared --key main \
+  --database-url "$db_url" --database-password-file "$db_password" --yes
+requester=$(grep -o -m1 '"ring:[^"]*"' "$ring/policy.conf")
+sed -e 's/^domain = main/domain = shared/' -e "s/\"local:archive\"/$requester/" "$ring/policy.conf" >shared.conf
+must cs admin policy shared.conf --yes
+for node in crypto-1 crypto-2; do
+  eventually health '.policy == 1'
+  must cs service unseal --node $node --wait "$limit"
+done
+
+head -c 18 /dev/urandom | base64 >password
+must cs service user add demo --config "$nodes/crypto-1/node.conf" --password-file password
+node=crypto-1
+logon local:demo "$(cat password)"
+encrypts local:demo first.jwe
+node=crypto-2
+opens local:demo first.jwe
+call local:demo decrypt billing archive invoice "$work/first.jwe" 422
+shows '.code == "decryption-failed"'
+refused 401 token-invalid /v1/do -H @other-domain --data @call.json
+
+must cs service rotate invoices --node crypto-1
+both_have_rotated() {
+  node=crypto-1 encrypts local:demo one.jwe
+  node=crypto-2 encrypts local:demo two.jwe
+  [[ $(header one.jwe kid) == invoices:2-* && $(header two.jwe kid) == "$(header one.jwe kid)" ]]
+}
+eventually both_have_rotated
+node=crypto-1
+opens local:demo two.jwe
+
+must cs admin revoke crypto-1 --yes
+eventually health '.state == "sealed" and (.reason | test("revoked"))'
+cat "$nodes"/crypto-[12]/service/tls.pem >both.pem
+must cs 'do' decrypt "${invoices[@]}" first.jwe -o certified --service "$(url_of crypto-1),$(url_of crypto-2)" --trust both.pem \
+  --certificate "$ring/client/keys/tls.p12" --password-file "$ring/client/keys/tls.passphrase"
+must cmp certified invoice
+kill_nodes crypto-1 crypto-2
