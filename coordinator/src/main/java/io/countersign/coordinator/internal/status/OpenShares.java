@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.status;
 
+import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -21,6 +22,29 @@ public final class OpenShares {
     long open = states.stream().filter(List.of(LockState.HELD, LockState.ARMED)::contains).count();
     return states.contains(LockState.LOCKED)
         && open < ring.key(key).orElseThrow().record().threshold();
+  }
+
+  /**
+   * Returns the devices that an unlock request for a key must name. A share that is held open for
+   * one order is still locked for a later one, which only that order's waits show.
+   */
+  public static List<String> toUnlock(LocksView locks, List<CustodyView.Order> orders, String key) {
+    List<String> awaited =
+        orders.stream()
+            .filter(
+                order -> order.key().equals(key) && !order.phase().equals(CustodyView.COMMITTING))
+            .flatMap(order -> order.waitingFor().stream())
+            .filter(wait -> wait.reason().equals("locked"))
+            .map(CustodyView.Wait::device)
+            .toList();
+    return locks.shares().stream()
+        .filter(share -> share.key().equals(key))
+        .filter(
+            share ->
+                share.state().equals(LockState.LOCKED)
+                    || (share.state().equals(LockState.HELD) && awaited.contains(share.device())))
+        .map(LocksView.Share::device)
+        .toList();
   }
 
   /** Like {@link #areTooFew} for the admin key, among the devices that sign automatic records. */

@@ -1,6 +1,5 @@
 package io.countersign.deploy.simulate;
 
-import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.LocksView;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyEpochs;
@@ -360,11 +359,7 @@ final class Keeping {
 
   /** Returns what the coordinator says of the pending orders. */
   String waits() {
-    return calls
-        .<CoordinatorCommand.Reply>call(CoordinatorCommand.GetCustody::new)
-        .filter(CoordinatorCommand.Shares.class::isInstance)
-        .stream()
-        .flatMap(reply -> ((CoordinatorCommand.Shares) reply).view().orders().stream())
+    return cast.requester().orders().stream()
         .map(order -> "; " + order.text())
         .collect(Collectors.joining());
   }

@@ -4,8 +4,10 @@ import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorCommand.Found;
 import io.countersign.coordinator.CoordinatorCommand.Reply;
+import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.status.OpenShares;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
@@ -18,7 +20,6 @@ import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.wire.LockState;
 import java.nio.charset.StandardCharsets;
 import java.security.PublicKey;
 import java.time.Duration;
@@ -219,6 +220,15 @@ final class Requester {
         .map(view -> view.shares().stream().filter(one -> one.key().equals(key)).toList());
   }
 
+  /** Returns the pending orders; none if the coordinator is down. */
+  List<CustodyView.Order> orders() {
+    return calls
+        .<Reply>call(CoordinatorCommand.GetCustody::new)
+        .filter(CoordinatorCommand.Shares.class::isInstance)
+        .map(reply -> ((CoordinatorCommand.Shares) reply).view().orders())
+        .orElse(List.of());
+  }
+
   private void arm(String key) {
     if (newest.get().policy().custody().unlock(key).equals(Custody.Storage.ARMING)) {
       unlock(key);
@@ -228,11 +238,6 @@ final class Requester {
   /** Does what {@code countersign unlock} does, if there is anything to unlock. */
   void unlock(String key) {
     List<LocksView.Share> locks = locks(key).orElse(List.of());
-    List<String> locked =
-        locks.stream()
-            .filter(one -> one.state().equals(LockState.LOCKED))
-            .map(LocksView.Share::device)
-            .toList();
     Ring ring = newest.get();
     Custody custody = ring.policy().custody();
     String order = "";
@@ -249,6 +254,8 @@ final class Requester {
         return;
       }
     }
+    List<String> locked =
+        OpenShares.toUnlock(new LocksView(locks), order.isEmpty() ? List.of() : orders(), key);
     if (!locked.isEmpty()) {
       pursue(
           errand(

@@ -23,7 +23,8 @@ class LifeTest {
           1318L, // One lock is lost, and the others are to be opened.
           1569L, // A role and its holder would be the last cards of a lock.
           1857L, // The cards expire while an automatic record is half signed.
-          1897L); // A rollback brings back a lock that the record has dropped.
+          1897L, // A rollback brings back a lock that the record has dropped.
+          4361L); // Shares that are held open for one order must be unlocked for the next.
 
   private static final long HUNTED_SEEDS = 300;
 

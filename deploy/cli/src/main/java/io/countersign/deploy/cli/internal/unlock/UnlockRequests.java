@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.unlock;
 
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.status.OpenShares;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.session.Session;
@@ -79,7 +80,9 @@ public final class UnlockRequests {
                         && view.name().equals(title)
                         && view.devices().down().isEmpty())
             .findFirst();
-    List<String> devices = locked(locks, name);
+    List<String> devices =
+        OpenShares.toUnlock(
+            locks, order.isEmpty() ? List.of() : session.api().custody().orders(), name);
     if (open.isPresent() || devices.isEmpty()) {
       return open;
     }
