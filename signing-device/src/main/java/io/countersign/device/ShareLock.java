@@ -114,6 +114,14 @@ final class ShareLock implements AutoCloseable {
     return isArmed() ? LockState.ARMED : signsAutomatic() ? LockState.HELD : LockState.LOCKED;
   }
 
+  /** Returns true if it is shut, and too few of its cards are among those in force. */
+  synchronized boolean isLost(Keepers inForce) {
+    Keepers own = file.group().keepers();
+    return kept == null
+        && !removed
+        && own.cards().stream().filter(inForce.cards()::contains).count() < own.need();
+  }
+
   synchronized boolean isRemoved() {
     return removed;
   }

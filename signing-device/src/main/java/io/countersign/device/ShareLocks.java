@@ -158,7 +158,29 @@ final class ShareLocks {
         inForce,
         offer.id(),
         offer.text(),
-        problem.isEmpty() ? groups.difference(key, keepers) : problem);
+        problem.isEmpty() ? loss(key).orElseGet(() -> groups.difference(key, keepers)) : problem);
+  }
+
+  /** Returns the cause and the cure, if nobody can open a key's lock any more. */
+  Optional<String> loss(String key) {
+    return lock(key)
+        .filter(lock -> lock.isLost(groups.keepers(key)))
+        .map(
+            lock ->
+                "its lock of key %s is lost, because too few of the lock's cards are in force: cancel any pending resharing, and run 'countersign admin replace-device %s --with NEW'"
+                    .formatted(key, setup.device()));
+  }
+
+  /**
+   * Checks that a new share of a key could be opened. A commit counts on every acknowledged share.
+   *
+   * @throws RefusalException {@code share:locked}
+   */
+  void requireNotLost(String key) {
+    Optional<String> loss = loss(key);
+    if (loss.isPresent()) {
+      throw new RefusalException(Refusal.Code.NOT_READY, "share:locked", loss.get());
+    }
   }
 
   /** Makes the group key that the next opening needs, if any. It may take seconds. */
@@ -265,6 +287,8 @@ final class ShareLocks {
       shares.restore(files);
       return false;
     }
+    settle(key, Map.of()); // Loads the lock after a restart.
+    requireNotLost(key);
     settle(key, files);
     if (!required(key).file().files().keySet().containsAll(files.keySet())) {
       throw new IOException(problems.getOrDefault(key, "the device is disarmed"));
@@ -374,6 +398,9 @@ final class ShareLocks {
         return;
       }
       drop(key);
+    }
+    if (next.isPresent() && loss(key).isPresent() && required(key).file().files().isEmpty()) {
+      drop(key); // The cards changed while the device waited for its share. It starts a new lock.
     }
     Map<String, byte[]> plain = new HashMap<>(locked ? files.unlocked(key) : Map.of());
     plain.putAll(added);

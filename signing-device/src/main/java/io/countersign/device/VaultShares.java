@@ -126,7 +126,10 @@ final class VaultShares implements ReshareStorage {
   @Override
   public Source source(Ring ring, ReshareOrder order) {
     if (locks.governs(order.name())) {
-      if (!locks.has(order.name(), order.source())) {
+      if (order.indexOf(setup.name()).isPresent()) {
+        locks.requireNotLost(order.name());
+      }
+      if (!locks.has(order.name(), order.source()) || locks.loss(order.name()).isPresent()) {
         return Source.NONE;
       }
       return locks.required(order.name()).isOpenFor(order) ? Source.READY : Source.LOCKED;

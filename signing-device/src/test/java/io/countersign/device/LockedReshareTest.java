@@ -94,6 +94,33 @@ class LockedReshareTest {
     assertThat(signRevocation()).isInstanceOf(PartiallySigned.class);
   }
 
+  @Test
+  void aLostLockTakesNoNewShare() throws IOException {
+    replaceTwoCards();
+    device.take(RingChange.of(ring).refresh(SWA));
+    Commit commit = resharing.run(ReshareOrder.pending(ring, SWA, Bench.NOW).orElseThrow());
+
+    assertThatThrownBy(() -> device.store(SWA, commit.shared(), resharing.rows(commit.shared(), 1)))
+        .hasMessageContaining("is lost");
+    assertThat(device.locks.has(SWA, commit.shared())).isFalse();
+    assertThat(device.state().problem()).contains("admin replace-device " + Bench.device(1));
+  }
+
+  @Test
+  void anEmptyLostLockIsMadeAgain() throws IOException {
+    device.locks.required(SWA).change(file -> file.without(name -> true));
+
+    replaceTwoCards();
+
+    assertThat(device.state().agents()).containsExactly("ada", "dee", "eve");
+    assertThat(device.state().problem()).isEmpty();
+  }
+
+  private void replaceTwoCards() throws IOException {
+    device.take(device.people.add(RingChange.of(ring).revoke("cy"), "dee", LockedDevice.DEVICES));
+    device.take(device.people.add(RingChange.of(ring).revoke("bo"), "eve", LockedDevice.DEVICES));
+  }
+
   private void reshareWithoutDevice5() throws IOException {
     device.take(
         RingChange.of(ring)

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -291,6 +292,24 @@ final class RecordSigning {
         current.open.values().stream().filter(v -> !v.canSucceed()).findFirst();
     if (stuck.isEmpty() && current.refusal.isEmpty()) {
       return new OrderViews.Stage(CustodyView.COMMITTING, List.of(), false, note);
+    }
+    List<String> signers = AutomaticRecord.signers(turn.ring());
+    // A leaving device comes first, because revoking a new holder cancels the order.
+    List<String> leaving = turn.ring().policy().custody().leaving();
+    List<String> lost =
+        signers.stream()
+            .filter(device -> turn.hasLostLock(device, RingRecord.SWA))
+            .sorted(Comparator.comparing(device -> !leaving.contains(device)))
+            .toList();
+    if (!lost.isEmpty() && signers.size() - lost.size() < turn.ring().swa().record().threshold()) {
+      return new OrderViews.Stage(
+          CustodyView.COMMITTING,
+          lost.stream()
+              .map(device -> new CustodyView.Wait(device, "no-share", "its lock is lost"))
+              .toList(),
+          true,
+          "only %s may sign record %d, until one is revoked: if every key can spare %s, run 'countersign admin revoke %s'"
+              .formatted(String.join(", ", signers), current.sequence, lost.get(0), lost.get(0)));
     }
     boolean locked = turn.ring().policy().custody().isLocked(RingRecord.SWA);
     List<CustodyView.Wait> waits =

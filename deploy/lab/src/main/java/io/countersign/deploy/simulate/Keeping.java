@@ -1,5 +1,6 @@
 package io.countersign.deploy.simulate;
 
+import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyEpochs;
@@ -315,12 +316,44 @@ final class Keeping {
     if (!ReshareOrder.pending(machines.ring(), world.now()).isEmpty() || !isQuiet()) {
       calls.runFor(REPORTED);
       Founding.KEYS.forEach(cast.requester()::unlock);
-      calls.await(this::isQuiet, RESHARING);
+      if (!calls.await(this::isQuiet, RESHARING)) {
+        followAdvice();
+      }
       calls.runFor(REPORTED);
     }
     restored.removeIf(
         copy -> copy.isBack(machines.ring()) && copy.lacking(machines.ring()).isEmpty());
     return unfinished().isEmpty();
+  }
+
+  /** Replaces or revokes the devices with lost locks, as the orders that stand still advise. */
+  private void followAdvice() {
+    List<CustodyView.Order> orders = cast.requester().orders();
+    List<String> replaced = advised(orders, "replace-device %s --with NEW");
+    if (!replaced.isEmpty()) {
+      reshare("replaces, as advised, " + replaced, replaced, replaced.size());
+      machines.startNewDevices();
+    }
+    for (String device : advised(orders, "revoke %s")) {
+      administrator.change(
+          "revokes, as advised, " + device, ring -> RingChange.of(ring).revoke(device));
+    }
+  }
+
+  private List<String> advised(List<CustodyView.Order> orders, String command) {
+    return machines.alive().stream()
+        .map(Node::name)
+        .filter(
+            device ->
+                orders.stream()
+                    .filter(CustodyView.Order::blocked)
+                    .anyMatch(
+                        order ->
+                            order
+                                .text()
+                                .contains(
+                                    "'countersign admin " + command.replace("%s", device) + "'")))
+        .toList();
   }
 
   /** A plain copy that lacks its continuity key never gets a share again, and must be replaced. */

@@ -24,6 +24,7 @@ class LifeTest {
           1569L, // A role and its holder would be the last cards of a lock.
           1857L, // The cards expire while an automatic record is half signed.
           1897L, // A rollback brings back a lock that the record has dropped.
+          4043L, // Two lost locks would receive new shares, and are needed to sign the commit.
           4361L); // Shares that are held open for one order must be unlocked for the next.
 
   private static final long HUNTED_SEEDS = 300;
@@ -35,6 +36,8 @@ class LifeTest {
           "sets unlock = request .* in record",
           "revokes .* in record",
           "renews all cards in record",
+          "replaces, as advised, .* in record",
+          "revokes, as advised, .* in record",
           "is restored from a copy",
           "main is .* in epoch [1-9]",
           "impostor +has a signature",

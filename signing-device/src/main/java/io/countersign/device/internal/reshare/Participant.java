@@ -203,9 +203,10 @@ public final class Participant implements AutoCloseable {
       throws IOException {
     Run.requireEpoch(order, epoch);
     journal.requireCurrent(epoch);
+    var source = storage.source(ring, order);
     List<SignedKey> keys =
         order.indexOf(self).isPresent() ? List.of(offer(epoch, ring, order, journal)) : List.of();
-    return new ReshareMessage.Joined(order.id(), epoch, storage.source(ring, order), keys);
+    return new ReshareMessage.Joined(order.id(), epoch, source, keys);
   }
 
   private SignedKey offer(int epoch, Ring ring, ReshareOrder order, OrderJournal journal)

@@ -40,7 +40,12 @@ public interface ReshareStorage {
   /** Deletes the journal of an order. */
   void delete(Octets order) throws IOException;
 
-  /** Returns the state of the share from which this device would deal. */
+  /**
+   * Returns the state of the share from which this device would deal.
+   *
+   * @throws io.countersign.device.internal.refusal.RefusalException {@code share:locked} if the
+   *     order gives it a share that it could never open
+   */
   Source source(Ring ring, ReshareOrder order);
 
   /**
