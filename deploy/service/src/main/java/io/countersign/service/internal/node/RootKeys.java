@@ -44,6 +44,7 @@ final class RootKeys {
   static final String ROW = "root/capsules";
   static final String PIN_FILE = "root.fingerprint";
   static final String DERIVED_FILE = "root.derived";
+  private static final String EXPECTED_FILE = "root.expected";
   private static final String TYPE = "countersign-root-capsule+jws";
   private static final String ALGORITHM = "ES256";
   private static final String CHECK = "root-key";
@@ -96,10 +97,12 @@ final class RootKeys {
 
   /**
    * Returns true if the ring alone gives this service its root key. A service of release 0.2.0 may
-   * have drawn one whatever the record says, and has then noted its fingerprint.
+   * have drawn one whatever the record says, and has then noted its fingerprint. It notes that of a
+   * derived key too.
    */
   boolean isDerived() {
-    return DomainRoots.isDerived(ring.services(), domain()) && !Files.exists(pinFile);
+    return DomainRoots.isDerived(ring.services(), domain())
+        && (!Files.exists(pinFile) || noted(pinFile).equals(noted(derivedFile)));
   }
 
   /**
@@ -114,7 +117,7 @@ final class RootKeys {
     }
     Map<String, String> stored = capsules(storage.get(ROW).orElseThrow(this::lost));
     Capsule capsule = trusted(node, stored).orElseGet(() -> inherited(stored));
-    if (!pinned().orElse(capsule.fingerprint()).equals(capsule.fingerprint())) {
+    if (!noted(pinFile).orElse(capsule.fingerprint()).equals(capsule.fingerprint())) {
       throw refused(
           "the stored root key is not the one that %s names: restore the storage"
               .formatted(pinFile));
@@ -141,6 +144,12 @@ final class RootKeys {
   }
 
   private ServiceException lost() {
+    if (DomainRoots.isDerived(ring.services(), domain())) {
+      return refused(
+          ("this service has lost its storage: restore it, or correct service.database in"
+                  + " node.conf. To go on if the ring derives the same root key, rename %s to %s")
+              .formatted(pinFile, EXPECTED_FILE));
+    }
     return refused(
         ("the storage lacks the root key of domain %s, which the ring cannot derive: restore the"
                 + " storage, or correct service.database in node.conf. If the domain was never"
@@ -191,8 +200,21 @@ final class RootKeys {
         throw refused("the unwrapped root key is not the one that was stored: restore the storage");
       }
       note(pinFile, fingerprint);
+    } else {
+      requireExpected(fingerprint);
     }
     return fingerprint;
+  }
+
+  /** Only the ring's answer shows whether the key that release 0.2.0 used was the derived one. */
+  private void requireExpected(String derived) {
+    Path expected = pinFile.resolveSibling(EXPECTED_FILE);
+    if (!noted(expected).orElse(derived).equals(derived)) {
+      throw refused(
+          ("the ring cannot derive the root key that this service used: rename %s to %s, and"
+                  + " restore the storage")
+              .formatted(expected, PIN_FILE));
+    }
   }
 
   private static void note(Path file, String fingerprint) throws IOException {
@@ -289,10 +311,14 @@ final class RootKeys {
     return Json.read(CHECK, json, Stored.class).capsules();
   }
 
-  private Optional<String> pinned() throws IOException {
-    return Files.exists(pinFile)
-        ? Optional.of(Files.readString(pinFile, StandardCharsets.ISO_8859_1).strip())
-        : Optional.empty();
+  private static Optional<String> noted(Path file) {
+    try {
+      return Files.exists(file)
+          ? Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1).strip())
+          : Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Services.Domain domain() {

@@ -79,6 +79,36 @@ class RootKeysTest {
   }
 
   @Test
+  void aDerivedKeyStaysDerivedAfterAnEarlierReleaseNotedItsFingerprint() throws Exception {
+    RootKeys one = of("one", made.enrol("one"));
+    recordThatTheRootIsDerived();
+    String fingerprint = one.accept(one.claim(), TestKeys.root());
+    one.share(TestKeys.root());
+    Files.writeString(folder.resolve("one").resolve(RootKeys.PIN_FILE), fingerprint + "\n");
+
+    assertThat(one.isDerived()).isTrue();
+    assertThat(asked(one)).isEqualTo("the root key of domain trial");
+  }
+
+  @Test
+  void withoutTheStoreTheDerivedKeyCountsOnlyIfItIsTheOneThatWasInUse() throws Exception {
+    RootKeys one = of("one", made.enrol("one"));
+    one.share(TestKeys.root());
+    String fingerprint = one.accept(one.claim(), TestKeys.root());
+    recordThatTheRootIsDerived();
+    loseTheStore();
+    assertThatThrownBy(one::claim).hasMessageContaining("root.fingerprint to root.expected");
+
+    Path pin = folder.resolve("one").resolve(RootKeys.PIN_FILE);
+    Files.move(pin, pin.resolveSibling("root.expected"));
+    assertThat(asked(one)).isEqualTo("the root key of domain trial");
+    assertThatThrownBy(() -> one.accept(one.claim(), new byte[32]))
+        .hasMessageContaining("cannot derive");
+    assertThat(one.accept(one.claim(), TestKeys.root())).isEqualTo(fingerprint);
+    assertThat(one.isDerived()).isTrue();
+  }
+
+  @Test
   void aLaterServiceGetsItsCapsuleFromAnUnsealedOneAndOutlivesIt() throws Exception {
     RootKeys one = of("one", made.enrol("one"));
     one.share(TestKeys.root());
