@@ -22,6 +22,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.LocalChange;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
+import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.testing.TestPeople;
@@ -239,6 +240,11 @@ class PeopleDeviceTest {
 
   /** Returns a request to the admin key, with the approvals of ada and bo for one device. */
   private Prepare forAdminKey(String purpose, String name, byte[] document, String approvedAt) {
+    return forAdminKey(purpose, name, document, approvedAt, "bo");
+  }
+
+  private Prepare forAdminKey(
+      String purpose, String name, byte[] document, String approvedAt, String second) {
     SigningRequest r = request.request();
     Octets content = Octets.of(document);
     SignedRequest signed =
@@ -261,14 +267,13 @@ class PeopleDeviceTest {
         signed,
         Bench.plan(signed, SigningMode.PARALLEL, 1, 1, 2, 3),
         content,
-        Stream.of("ada", "bo")
+        Stream.of("ada", second)
             .map(one -> people.approve(ring, one, approvedAt, signed, "").jws().text())
             .toList());
   }
 
-  @Test
-  void theQuorumOfAClassDecidesItsLocalChangesAndNothingElse() {
-    String home = "device-4";
+  /** Creates the class staff, and returns a record that adds a member to it. */
+  private byte[] localChange(String home) {
     var staff = new AccessPolicy.LocalClass("staff", home, 2, List.of(TestRing.MAIN));
     people.take(ring, RingChange.of(ring).policy(policy -> policy.withClasses(List.of(staff))));
     String enrolment = people.enrol("dee");
@@ -278,7 +283,41 @@ class PeopleDeviceTest {
         RingChange.of(ring)
             .put(new RingRecord.AgentEntry("dee", home, "", card, end, false, staff.keys()))
             .policy(policy -> policy.with(new AccessPolicy.Person("dee", "", "staff", enrolment)));
-    byte[] local = TestPeople.draft(ring, hire, Bench.NOW).octets();
+    return TestPeople.draft(ring, hire, Bench.NOW).octets();
+  }
+
+  @Test
+  void aDeviceThatCouldNotResumeALocalChangeDoesNotVoteForIt() {
+    people.take(ring, people.add(RingChange.of(ring), "eve", DEVICES.subList(1, 5)));
+    RingChange change = RingChange.of(ring);
+    ring.record().agents().stream()
+        .filter(agent -> agent.device().equals(SELF) && agent.name().startsWith("agent-"))
+        .forEach(agent -> change.revoke(agent.name()));
+    people.take(ring, change.revoke("bo").revoke("cy"));
+    byte[] local = localChange("device-4");
+    String name = LocalChange.requestName(ring.sequence() + 1, "staff");
+
+    refused(forAdminKey("admin", name, local, "device-4", "eve"), "record:signer");
+  }
+
+  @Test
+  void theVoterOfALocalChangeResumesItWithItsOwnApprovers() {
+    byte[] local = localChange("device-4");
+    String name = LocalChange.requestName(ring.sequence() + 1, "staff");
+    for (Prepare prepare :
+        List.of(
+            forAdminKey("admin", name, local, "device-4"),
+            forAdminKey("admin", Renewal.resumingName(ring), local, SELF))) {
+      device.ask(prepare, Voted.class);
+      SignedRequest signed = SignedRequest.verified(prepare.signedRequest(), ring);
+      device.ask(new TestAttempt(signed, prepare.plan()).signPartially(), PartiallySigned.class);
+    }
+  }
+
+  @Test
+  void theQuorumOfAClassDecidesItsLocalChangesAndNothingElse() {
+    String home = "device-4";
+    byte[] local = localChange(home);
     byte[] wider = TestPeople.draft(ring, RingChange.of(ring).revoke("cy"), Bench.NOW).octets();
     String name = LocalChange.requestName(ring.sequence() + 1, "staff");
 

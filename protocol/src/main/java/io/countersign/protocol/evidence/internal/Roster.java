@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SigningRequest;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -90,17 +91,22 @@ public final class Roster {
    * @param at cards must be valid after this time, in epoch seconds
    */
   public long administeringDevices(long at) {
+    return administering(at).size();
+  }
+
+  /** Returns the devices that {@link #administeringDevices} counts. */
+  public List<String> administering(long at) {
     KeyRecord swa = content.key(RingRecord.SWA).orElseThrow();
     return requesters(RingRecord.SWA).stream()
         .map(requester -> nextRecordRequest(requester.name()))
-        .mapToLong(
+        .map(
             ask -> {
               Predicate<RingRecord.AgentEntry> counts = a -> a.notAfter() > at && counts(a, ask);
               return withQuorum(
                   swa, entitled(RingRecord.SWA).stream().filter(counts).toList(), counts);
             })
-        .max()
-        .orElse(0);
+        .max(Comparator.comparingInt(List::size))
+        .orElse(List.of());
   }
 
   /** Returns true if a key has the approvers to sign with the purpose admin, as a consent needs. */
@@ -108,9 +114,10 @@ public final class Roster {
     Predicate<MachineRule> asAdmin =
         rule -> rule.allowsKey(key.name()) && rule.purposes().contains(Purposes.ADMIN);
     return withQuorum(
-            key,
-            entitled(key.name()).stream().filter(a -> passes(a, asAdmin)).toList(),
-            holder -> true)
+                key,
+                entitled(key.name()).stream().filter(a -> passes(a, asAdmin)).toList(),
+                holder -> true)
+            .size()
         >= key.threshold();
   }
 
@@ -171,11 +178,11 @@ public final class Roster {
         .toList();
   }
 
-  private long withQuorum(
+  private List<String> withQuorum(
       KeyRecord key, List<RingRecord.AgentEntry> agents, Predicate<RingRecord.AgentEntry> holders) {
     return devices(key).stream()
         .filter(d -> distinct(namesAt(d, agents), holders) >= content.quorum(key, d))
-        .count();
+        .toList();
   }
 
   private boolean counts(RingRecord.AgentEntry agent, SigningRequest request) {

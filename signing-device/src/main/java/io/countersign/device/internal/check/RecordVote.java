@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.CustodyEffects;
+import io.countersign.protocol.evidence.internal.LocalChange;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.evidence.internal.Roster;
@@ -37,6 +38,9 @@ public record RecordVote(Ring ring, String self, ShareInventory holdings) {
       if (Renewal.resumes(request)) {
         throw refusal("record:resumed", self + " has never voted for the record to resume");
       }
+      if (LocalChange.declared(ring, request).isPresent()) {
+        requireResumable();
+      }
       byte[] bytes = document.toByteArray();
       Configuration next = AdminDocument.proposedConfiguration(bytes, ring);
       if (AdminDocument.proposedVersion(bytes, ring) == AccessPolicy.RECORD_VERSION) {
@@ -53,6 +57,20 @@ public record RecordVote(Ring ring, String self, ShareInventory holdings) {
     if (!signers.contains(self)) {
       throw refusal(
           "record:signer", "automatic records are signed by " + String.join(", ", signers));
+    }
+  }
+
+  /**
+   * Once cards have expired, only a record's voters can resume it, each with its own quorum for the
+   * admin key. The approvals of a local change do not show that this device has such a quorum.
+   */
+  private void requireResumable() {
+    List<String> signers = Roster.of(ring.configuration()).administering(0);
+    if (!signers.contains(self)) {
+      throw refusal(
+          "record:signer",
+          "%s has too few approvers for key swa to finish an interrupted local change: add approvers, or let %s sign"
+              .formatted(self, String.join(", ", signers)));
     }
   }
 
