@@ -12,12 +12,16 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.RecordName;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
@@ -44,8 +48,11 @@ final class RestoreRecord {
     List<String> up = awaitDevices(options.existing(), tickets);
     try (RingUpdater updater = RingUpdater.open(options, change)) {
       List<Ticket> open =
-          tickets.stream().filter(ticket -> !ticket.isListed(updater.ring())).toList();
-      List<String> refreshed = noRefresh ? List.of() : refreshable(updater.ring(), open, up);
+          tickets.stream()
+              .filter(ticket -> !ticket.isListed(updater.ring()))
+              .sorted(Comparator.comparing(Ticket::text))
+              .toList();
+      List<String> refreshed = keysToRefresh(updater.session(), open, up);
       updater.report("restored", tickets.stream().map(Ticket::text).toList());
       updater.report("refreshing", refreshed);
       if (!noRefresh) {
@@ -73,6 +80,36 @@ final class RestoreRecord {
       }
       return exit;
     }
+  }
+
+  /** A request that waits keeps its keys, whichever devices have started or stopped since. */
+  private List<String> keysToRefresh(Session session, List<Ticket> open, List<String> up)
+      throws IOException, InterruptedException {
+    if (open.isEmpty()) {
+      return List.of();
+    }
+    RefreshChoice choice =
+        new RefreshChoice(session.keys().records().path(), session.ring().hash(), open);
+    Optional<List<String>> earlier = noRefresh ? Optional.empty() : choice.read();
+    if (earlier.isPresent() && hasOpenChange(session)) {
+      Console.say(
+          "continuing the waiting request, which refreshes %s; if a device was lost or restored since, cancel it and repeat this command"
+              .formatted(earlier.get().isEmpty() ? "no key" : String.join(", ", earlier.get())));
+      return earlier.get();
+    }
+    List<String> keys = noRefresh ? List.of() : refreshable(session.ring(), open, up);
+    choice.write(keys);
+    return keys;
+  }
+
+  private static boolean hasOpenChange(Session session) throws InterruptedException {
+    return session.api().requests().stream()
+        .anyMatch(
+            request ->
+                !request.over()
+                    && request.key().equals(RingRecord.SWA)
+                    && request.name().equals(RecordName.ordinary(session.ring()))
+                    && request.requester().equals(session.config().requester()));
   }
 
   /**
