@@ -7,9 +7,9 @@ import io.countersign.deploy.guard.BootClock;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ThrowAwayRing;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,6 +29,11 @@ record DrillContext(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock
   private static final Duration POLL = Duration.ofMillis(10);
   private static final long ARMED_WITHIN = 100;
   private static final long TIMEOUT_MILLIS = 180_000;
+  private static final int FIRST_PORT = 61_000;
+  private static final int PORTS = 65_536 - FIRST_PORT;
+
+  /** Spreads the ports of drills that run at the same time. */
+  private static final int PORTS_PER_DRILL = 64;
 
   /** Returns the boot clock in milliseconds. */
   long now() {
@@ -55,20 +60,32 @@ record DrillContext(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock
     }
   }
 
-  /** Finds free UDP ports on the loopback address. */
+  /**
+   * Finds free UDP ports on the loopback address. Devices bind them much later, so they lie above
+   * Linux's default ephemeral range, from which the relay gets its own ports meanwhile.
+   */
   static Iterator<Endpoint> addresses(int count) throws IOException {
-    List<DatagramSocket> sockets = new ArrayList<>();
-    try {
-      List<Endpoint> free = new ArrayList<>();
-      for (int i = 0; i < count; i++) {
-        DatagramSocket socket =
-            new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        sockets.add(socket);
-        free.add(new Endpoint(HOST, socket.getLocalPort()));
+    List<Endpoint> free = new ArrayList<>();
+    long offset = ProcessHandle.current().pid() * PORTS_PER_DRILL;
+    for (int i = 0; i < PORTS && free.size() < count; i++) {
+      int port = FIRST_PORT + Math.floorMod(offset + i, PORTS);
+      if (isFree(port)) {
+        free.add(new Endpoint(HOST, port));
       }
-      return free.iterator();
-    } finally {
-      sockets.forEach(DatagramSocket::close);
+    }
+    if (free.size() < count) {
+      throw new BindException(
+          "fewer than %d UDP ports from %d up are free; stop the programs that use them"
+              .formatted(count, FIRST_PORT));
+    }
+    return free.iterator();
+  }
+
+  private static boolean isFree(int port) throws IOException {
+    try (DatagramSocket socket = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
+      return socket.isBound();
+    } catch (BindException e) {
+      return false;
     }
   }
 
