@@ -88,6 +88,8 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           default-dispatcher.throughput = 64
           default-dispatcher.fork-join-executor { parallelism-min = 1, parallelism-factor = 0.5, parallelism-max = 4 }
           internal-dispatcher = "akka.actor.default-dispatcher"
+          deployment."/cluster/core/daemon".mailbox = akka.actor.mailbox.gossip
+          mailbox.gossip.mailbox-type = "io.countersign.deploy.cluster.GossipMailbox"
         }
         remote {
           use-dispatcher = "akka.actor.default-dispatcher"

@@ -180,7 +180,7 @@ final class DowningActor extends AbstractActorWithTimers {
 
   private void onQuarantined(Address by) {
     RemovalNotices.Verdict verdict = notices.from(by);
-    if (verdict == RemovalNotices.Verdict.RESTART) {
+    if (verdict == RemovalNotices.Verdict.BELIEVE) {
       LOG.warn("{} has removed this node from the cluster: it restarts to join again", by);
       cluster.down(cluster.selfAddress());
     } else if (verdict == RemovalNotices.Verdict.WARN) {

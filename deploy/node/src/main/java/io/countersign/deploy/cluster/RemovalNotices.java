@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides whether to believe that this node was removed from the cluster. Any member can send such
- * a notice, though only in its own name ({@link FrameFilter}). So it takes a coordinator, or two
+ * The rule for believing that a node was removed from the cluster. Any member can send such a
+ * notice, though only in its own name ({@link FrameFilter}). So it takes a coordinator, or two
  * nodes: a ring's only coordinator can hear it from no other. Not thread-safe.
  */
 final class RemovalNotices {
@@ -18,7 +18,7 @@ final class RemovalNotices {
 
   /** What to do about a notice. */
   enum Verdict {
-    RESTART,
+    BELIEVE,
     /** One node says so, for the first time. */
     WARN,
     IGNORE
@@ -31,7 +31,7 @@ final class RemovalNotices {
   Verdict from(Address sender) {
     boolean first = senders.add(sender);
     if (isCoordinator.test(sender) || senders.size() >= WITNESSES) {
-      return Verdict.RESTART;
+      return Verdict.BELIEVE;
     }
     return first ? Verdict.WARN : Verdict.IGNORE;
   }

@@ -19,12 +19,12 @@ class RemovalNoticesTest {
     assertThat(notices.from(address(DEVICE))).isEqualTo(Verdict.WARN);
     assertThat(notices.from(address(DEVICE))).isEqualTo(Verdict.IGNORE);
 
-    assertThat(notices.from(address(OTHER))).isEqualTo(Verdict.RESTART);
+    assertThat(notices.from(address(OTHER))).isEqualTo(Verdict.BELIEVE);
   }
 
   @Test
   void aCoordinatorIsBelieved() {
-    assertThat(notices.from(address(COORDINATOR))).isEqualTo(Verdict.RESTART);
+    assertThat(notices.from(address(COORDINATOR))).isEqualTo(Verdict.BELIEVE);
   }
 
   private Address address(String node) {
