@@ -25,6 +25,7 @@
     <module>deploy/client</module>
     <module>deploy/node</module>
     <module>deploy/service</module>
+    <module>deploy/admin</module>
     <module>deploy/cli</module>
     <module>deploy/lab</module>
     <module>deploy</module>
@@ -580,6 +581,7 @@
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/client/target/deploy-client-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/node/target/deploy-node-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/service/target/deploy-service-${project.version}.jar</path></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/admin/target/deploy-admin-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/cli/target/deploy-cli-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/lab/target/deploy-lab-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/target/deploy-${project.version}.jar</path></newVersion>

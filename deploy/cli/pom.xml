@@ -11,34 +11,17 @@
   </parent>
   <artifactId>deploy-cli</artifactId>
   <name>Countersign: cli</name>
-  <description>The countersign command, local rings, ceremonies and diagnostics</description>
+  <description>The countersign command</description>
 
   <dependencies>
     <dependency>
       <groupId>io.countersign</groupId>
-      <artifactId>deploy-node</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.countersign</groupId>
-      <artifactId>deploy-service</artifactId>
+      <artifactId>deploy-admin</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>commons-io</groupId>
-      <artifactId>commons-io</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>commons-codec</groupId>
-      <artifactId>commons-codec</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>

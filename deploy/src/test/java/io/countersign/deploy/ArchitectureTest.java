@@ -31,6 +31,7 @@ class ArchitectureTest {
   private static final String AGENT = "io.countersign.agent..";
   private static final String COORDINATOR = "io.countersign.coordinator..";
   private static final String DEPLOY = "io.countersign.deploy..";
+  private static final String ADMIN = "io.countersign.admin..";
   private static final String CLIENT = "io.countersign.client..";
   private static final String SERVICE = "io.countersign.service..";
   private static final String JUDGE = "io.countersign.deploy.judge..";
@@ -47,6 +48,7 @@ class ArchitectureTest {
           "deploy/client",
           "deploy/node",
           "deploy/service",
+          "deploy/admin",
           "deploy/cli",
           "deploy/lab",
           "deploy");
@@ -172,7 +174,7 @@ class ArchitectureTest {
         noClasses()
             .that()
             .resideOutsideOfPackages(
-                DEPLOY, CLIENT, SERVICE, "io.countersign.coordinator.journal..")
+                DEPLOY, ADMIN, CLIENT, SERVICE, "io.countersign.coordinator.journal..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.typesafe.config.."));

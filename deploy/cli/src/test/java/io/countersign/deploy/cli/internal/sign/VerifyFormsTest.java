@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
-import io.countersign.deploy.keyfile.TestCertificates;
+import io.countersign.protocol.testing.SelfSignedRsa;
 import io.countersign.protocol.thresholdrsa.InsecureExistingKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ class VerifyFormsTest {
 
   private final PrivateKey key =
       KeyFactory.getInstance("RSA").generatePrivate(InsecureExistingKeys.blum());
-  private final X509Certificate certificate = TestCertificates.of(key);
+  private final X509Certificate certificate = SelfSignedRsa.of(key);
   private final RSAPublicKey publicKey = (RSAPublicKey) certificate.getPublicKey();
   private final byte[] spki = publicKey.getEncoded();
   private final byte[] signature = signed(Signature.getInstance("SHA256withRSA"));

@@ -1,4 +1,4 @@
-package io.countersign.deploy.keyfile;
+package io.countersign.protocol.testing;
 
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -16,8 +16,8 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** Self-signed certificates of RSA keys. */
-public final class TestCertificates {
-  private TestCertificates() {}
+public final class SelfSignedRsa {
+  private SelfSignedRsa() {}
 
   public static X509Certificate of(PrivateKey key) throws GeneralSecurityException {
     RSAPrivateCrtKey rsa = (RSAPrivateCrtKey) key;

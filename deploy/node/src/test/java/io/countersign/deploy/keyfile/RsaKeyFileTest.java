@@ -3,6 +3,7 @@ package io.countersign.deploy.keyfile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.testing.SelfSignedRsa;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.ImportedKey;
 import io.countersign.protocol.thresholdrsa.InsecureExistingKeys;
@@ -104,7 +105,7 @@ class RsaKeyFileTest {
     for (String alias : aliases) {
       store.setEntry(
           alias,
-          new KeyStore.PrivateKeyEntry(key, new Certificate[] {TestCertificates.of(key)}),
+          new KeyStore.PrivateKeyEntry(key, new Certificate[] {SelfSignedRsa.of(key)}),
           new KeyStore.PasswordProtection(SECRET.toCharArray()));
     }
     ByteArrayOutputStream file = new ByteArrayOutputStream();
