@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.admin.AdminException;
 import io.countersign.agent.internal.delegation.DeskParts;
 import io.countersign.agent.internal.delegation.RoleParts;
 import io.countersign.client.FormatException;
@@ -12,7 +13,6 @@ import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.internal.backup.BackupParts;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.config.internal.CertificateReader;
@@ -77,7 +77,7 @@ class FindingsTest {
     for (String text : List.of(jwk, PublicKeyFile.pem("PUBLIC KEY", nested))) {
       Path file = ScratchFile.holding(Scene.utf8(text));
       assertThatThrownBy(() -> PublicKeyFile.readRecipient(file))
-          .isInstanceOf(CommandFailure.class);
+          .isInstanceOf(AdminException.class);
     }
   }
 

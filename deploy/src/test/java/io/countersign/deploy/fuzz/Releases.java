@@ -1,6 +1,6 @@
 package io.countersign.deploy.fuzz;
 
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.AdminException;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.install.Unpacker;
 import io.countersign.deploy.cli.internal.software.Tarball;
@@ -92,15 +92,15 @@ final class Releases {
                 bundle.toByteArray()),
         "tar",
             Part.of(Form.OCTETS, bytes -> unpack(withChecksums(bytes)), tar)
-                .refusing(CommandFailure.class),
+                .refusing(AdminException.class),
         "compressed",
-            Part.of(Form.OCTETS, Releases::unpack, zip(), gzip(tar)).refusing(CommandFailure.class),
+            Part.of(Form.OCTETS, Releases::unpack, zip(), gzip(tar)).refusing(AdminException.class),
         "tarball",
             Part.of(
                     Form.OCTETS,
                     bytes -> Tarball.read(ScratchFile.holding(gzip(withChecksums(bytes)))),
                     tar)
-                .refusing(CommandFailure.class, EvidenceException.class));
+                .refusing(AdminException.class, EvidenceException.class));
   }
 
   private static void review(Statement statement) {

@@ -1,5 +1,6 @@
 package io.countersign.deploy.fuzz;
 
+import io.countersign.admin.AdminException;
 import io.countersign.client.FormatException;
 import io.countersign.client.RingKey;
 import io.countersign.client.ToBeSigned;
@@ -16,7 +17,6 @@ import io.countersign.client.internal.pkcs11.RpcParts;
 import io.countersign.client.internal.ssh.SshEncoding;
 import io.countersign.client.internal.timestamp.Stamper;
 import io.countersign.client.internal.timestamp.TimeStampAuthority;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.file.SignatureInput;
 import io.countersign.deploy.review.internal.Review;
@@ -118,7 +118,7 @@ final class SignatureFiles {
                 plain,
                 Scene.utf8(Scene.base64(plain)),
                 Scene.utf8("RSA-SHA256(a)= " + Octets.of(plain).hex()))
-            .refusing(CommandFailure.class, IOException.class));
+            .refusing(AdminException.class, IOException.class));
     return parts;
   }
 
@@ -205,6 +205,6 @@ final class SignatureFiles {
             Scene.utf8(SshEncoding.line(SampleKey.PUBLIC)),
             Json.write(PublicKeys.jwk(SampleKey.PUBLIC)),
             pgp.attach(SampleKey.sign(pgp.toBeSigned())))
-        .refusing(CommandFailure.class, IOException.class);
+        .refusing(AdminException.class, IOException.class);
   }
 }

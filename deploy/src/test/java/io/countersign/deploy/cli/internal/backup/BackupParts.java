@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.backup;
 
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.AdminException;
 import io.countersign.deploy.fuzz.Entry;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;
@@ -58,7 +58,7 @@ public final class BackupParts {
                     Form.OCTETS,
                     file -> BackupFile.read(file).verify(Scene.RING),
                     bytes.toByteArray())
-                .refusing(CommandFailure.class),
+                .refusing(AdminException.class),
         "backup-header",
             Part.stored(
                     BackupHeader.class,
@@ -69,7 +69,7 @@ public final class BackupParts {
                       pieces.key();
                     },
                     good.header())
-                .refusing(EvidenceException.class, CommandFailure.class),
+                .refusing(EvidenceException.class, AdminException.class),
         "backup-content",
             Part.of(
                     Form.OCTETS,
@@ -90,18 +90,18 @@ public final class BackupParts {
                           .open(key, in -> Archive.read(in, Archive.into(into)));
                     },
                     content)
-                .refusing(CommandFailure.class, IOException.class),
+                .refusing(AdminException.class, IOException.class),
         "release-request",
             Part.file(
                     Form.JSON,
                     file -> Release.Request.read(file).headers(),
                     Json.write(
                         new Release.Request(1, agreement, List.of(good.signedHeader().text()))))
-                .refusing(CommandFailure.class, EvidenceException.class),
+                .refusing(AdminException.class, EvidenceException.class),
         "restore-ticket",
             Part.text(
                     text -> Part.same(text.strip(), Ticket.parse(text).text()),
                     Ticket.fresh(described).text())
-                .refusing(CommandFailure.class));
+                .refusing(AdminException.class));
   }
 }

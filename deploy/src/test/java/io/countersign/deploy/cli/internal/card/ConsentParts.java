@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.card;
 
+import io.countersign.admin.AdminException;
 import io.countersign.agent.internal.held.UnlockStatement;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.KeyStores;
 import io.countersign.deploy.fuzz.Part;
@@ -23,6 +23,6 @@ public final class ConsentParts {
             Form.LINES,
             file -> UnlockConsents.read(file).beside(statement),
             Scene.utf8(line + "\n\n" + line + "\n"))
-        .refusing(CommandFailure.class, IOException.class);
+        .refusing(AdminException.class, IOException.class);
   }
 }

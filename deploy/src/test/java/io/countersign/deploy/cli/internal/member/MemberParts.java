@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.AdminException;
 import io.countersign.deploy.fuzz.Entry;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;
@@ -63,15 +63,15 @@ public final class MemberParts {
                             ScratchFile.holding(
                                 Scene.utf8(Scene.by("device-1", "countersign-join+jws", payload)))),
                     People.payload(signed))
-                .refusing(CommandFailure.class),
+                .refusing(AdminException.class),
         "device-request",
             Part.file(
                     Form.JSON,
                     DeviceRequest::read,
                     DeviceRequest.encode(List.of(signed), List.of("30")).toByteArray())
-                .refusing(CommandFailure.class),
+                .refusing(AdminException.class),
         "welcome",
             Part.file(Form.JSON, Welcome::read, welcome.encoded().toByteArray())
-                .refusing(CommandFailure.class));
+                .refusing(AdminException.class));
   }
 }

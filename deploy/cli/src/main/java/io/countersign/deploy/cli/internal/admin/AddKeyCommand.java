@@ -6,6 +6,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.ceremony.PlanOutput;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.KeyDealing;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -73,10 +74,10 @@ final class AddKeyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (purpose.isPresent()) {
-      return addOfPurpose(purpose.get());
+      return options.report(addOfPurpose(purpose.get()));
     }
     Clock clock = Clock.systemUTC();
-    try (RingUpdater updater = RingUpdater.open(options, admin)) {
+    try (RingUpdater updater = admin.open(options)) {
       Session session = updater.session();
       FurtherKeys further = new FurtherKeys(options.home(), session.ring(), Console::say, clock);
       if (output.isPresent()) {
@@ -93,13 +94,13 @@ final class AddKeyCommand implements Callable<Integer> {
         return ExitCode.DONE.code();
       }
       if (PlanFile.isOfOneCeremony(file)) {
-        return add(FurtherKeys.ofTranscript(file), updater);
+        return options.report(add(FurtherKeys.ofTranscript(file), updater));
       }
-      return add(new KeyDealing(updater, further, file), updater);
+      return options.report(add(new KeyDealing(updater, further, file), updater));
     }
   }
 
-  private int addOfPurpose(String typed) throws IOException, InterruptedException {
+  private ChangeResult addOfPurpose(String typed) throws IOException, InterruptedException {
     String wanted = typed.strip().toLowerCase(Locale.ROOT);
     if (!List.of(Purposes.UNWRAP, Purposes.LICENCE).contains(wanted) || output.isPresent()) {
       throw new CommandFailure(
@@ -107,12 +108,12 @@ final class AddKeyCommand implements Callable<Integer> {
           "--purpose takes only unwrap or licence, and no --output: describe other keys in a file, see"
               + " docs/administration.md");
     }
-    try (RingUpdater updater = RingUpdater.open(options, admin)) {
+    try (RingUpdater updater = admin.open(options)) {
       return add(KeyDealing.ofPurpose(updater, options.home(), file.toString(), wanted), updater);
     }
   }
 
-  private int add(KeyDealing dealing, RingUpdater updater)
+  private ChangeResult add(KeyDealing dealing, RingUpdater updater)
       throws IOException, InterruptedException {
     Optional<List<String>> added = dealing.added();
     return dealing.endWith(
@@ -121,7 +122,8 @@ final class AddKeyCommand implements Callable<Integer> {
             : add(dealing.deal(this::dealt), updater));
   }
 
-  private int add(Outcome made, RingUpdater updater) throws IOException, InterruptedException {
+  private ChangeResult add(Outcome made, RingUpdater updater)
+      throws IOException, InterruptedException {
     for (Outcome.FurtherKey key : made.further()) {
       KeyDealing.requireVersion(key.record().name(), key.record().purposes(), updater);
     }

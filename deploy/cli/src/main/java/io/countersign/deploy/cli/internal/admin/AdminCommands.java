@@ -126,8 +126,9 @@ public final class AdminCommands {
       @Parameters(paramLabel = "NAME", description = "The party or approver to revoke.")
           String name)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, admin).revoking()) {
-      return updater.apply(ring -> Changes.revoke(ring, name), name + " is revoked");
+    try (RingUpdater updater = admin.open(options).revoking()) {
+      return options.report(
+          updater.apply(ring -> Changes.revoke(ring, name), name + " is revoked"));
     }
   }
 
@@ -244,7 +245,7 @@ public final class AdminCommands {
       },
       mixinStandardHelpOptions = true)
   int record(@Mixin RingOptions options) throws IOException, InterruptedException {
-    try (Session session = Session.open(options.existing())) {
+    try (Session session = Session.open(options.existing(), Console::say)) {
       new RecordDelivery(session, options.existing()).fetch();
       Ring ring = session.ring();
       List<String> revoked = Changes.revoked(ring);
@@ -314,11 +315,11 @@ public final class AdminCommands {
       throw new CommandFailure(ExitCode.LOCAL, "give either record files or --promised");
     }
     if (files == null) {
-      try (RingUpdater updater = RingUpdater.open(options, admin)) {
-        return updater.finishPromised();
+      try (RingUpdater updater = admin.open(options)) {
+        return options.report(updater.finishPromised());
       }
     }
-    try (Session session = Session.open(options.existing())) {
+    try (Session session = Session.open(options.existing(), Console::say)) {
       RecordDelivery delivery = new RecordDelivery(session, options.existing());
       for (Path file : files) {
         delivery.accept(TextFile.line(file, Jws.MAX_CHARS));
@@ -347,8 +348,8 @@ public final class AdminCommands {
       RingUpdater.Change change,
       String done)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, admin)) {
-      return updater.apply(change, consequences.apply(updater.ring()), done);
+    try (RingUpdater updater = admin.open(options)) {
+      return options.report(updater.apply(change, consequences.apply(updater.ring()), done));
     }
   }
 }

@@ -79,7 +79,7 @@ final class ExportKeyCommand implements Callable<Integer> {
     if (recipient instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < LEAST_BITS) {
       throw Names.mistake(to + " holds a key of fewer than 2048 bits: ask for a longer one");
     }
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       String name = Names.domain(updater.ring(), domain).name();
       String key = Octets.of(recipient.getEncoded()).hex();
       // A repeated command must ask for the same end, or it would lose the approvals so far.
@@ -91,15 +91,16 @@ final class ExportKeyCommand implements Callable<Integer> {
           note.read().map(Long::parseLong).filter(end -> end > now).orElse(now + term.toSeconds());
       note.write(Long.toString(until));
       Services.Export export = new Services.Export(name, label, version, key, until);
-      return note.endWith(
-          updater.apply(
-              ring ->
-                  RingChange.of(ring)
-                      .policy(
-                          policy ->
-                              policy.services(all -> all.with(export, ring.record().issued()))),
-              "version %d of %s may be exported until %s"
-                  .formatted(version, label, Instant.ofEpochSecond(until))));
+      return options.report(
+          note.endWith(
+              updater.apply(
+                  ring ->
+                      RingChange.of(ring)
+                          .policy(
+                              policy ->
+                                  policy.services(all -> all.with(export, ring.record().issued()))),
+                  "version %d of %s may be exported until %s"
+                      .formatted(version, label, Instant.ofEpochSecond(until)))));
     }
   }
 }

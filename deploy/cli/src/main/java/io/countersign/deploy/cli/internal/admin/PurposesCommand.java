@@ -68,13 +68,13 @@ final class PurposesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Purposes purposes = purposes();
-    try (RingUpdater updater = RingUpdater.open(options, admin)) {
+    try (RingUpdater updater = admin.open(options)) {
       Session session = updater.session();
       Ring.KeySet key = session.key(name);
       KeyRevision revision = revision(key, purposes);
       String done = "key " + name + " is for " + describe(revision.record());
       if (!revision.changesKey()) {
-        return updater.apply(RingChange::of, done);
+        return options.report(updater.apply(RingChange::of, done));
       }
       requireFitsLimits(updater.ring().policy().limits(name), purposes);
       updater.requireVersion(2, "it changes a key's purposes");
@@ -89,9 +89,10 @@ final class PurposesCommand implements Callable<Integer> {
             signatures.obtain(
                 signatures.agreement(
                     name, revision.title(), revision.unsigned().octets(), revision.algorithm()));
-        return updater.apply(ring -> RingChange.of(ring).reviseKey(revision, signature), done);
+        return options.report(
+            updater.apply(ring -> RingChange.of(ring).reviseKey(revision, signature), done));
       } catch (Signatures.Unsigned e) {
-        return updater.result(e);
+        return options.report(updater.result(e));
       }
     }
   }

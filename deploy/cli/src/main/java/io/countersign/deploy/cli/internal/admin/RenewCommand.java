@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.admin;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.change.WaitingNote;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -84,9 +85,10 @@ final class RenewCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     checkOptions();
     RingFolder folder = options.existing();
-    try (RingUpdater updater = RingUpdater.open(options, admin)) {
+    try (RingUpdater updater = admin.open(options)) {
       Session session = updater.session();
-      return name == null ? renewAll(session, folder, updater) : renewOne(name, folder, updater);
+      return options.report(
+          name == null ? renewAll(session, folder, updater) : renewOne(name, folder, updater));
     }
   }
 
@@ -104,7 +106,7 @@ final class RenewCommand implements Callable<Integer> {
     }
   }
 
-  private int renewAll(Session session, RingFolder folder, RingUpdater updater)
+  private ChangeResult renewAll(Session session, RingFolder folder, RingUpdater updater)
       throws IOException, InterruptedException {
     RingRenewal renewal =
         RingRenewal.prepare(
@@ -117,7 +119,7 @@ final class RenewCommand implements Callable<Integer> {
         renewal::of, "all cards and certificates last until " + renewal.until() + " or longer");
   }
 
-  private int renewOne(String party, RingFolder folder, RingUpdater updater)
+  private ChangeResult renewOne(String party, RingFolder folder, RingUpdater updater)
       throws IOException, InterruptedException {
     if (certificate != null) {
       return replace(party, read(certificate), updater);
@@ -145,7 +147,7 @@ final class RenewCommand implements Callable<Integer> {
         && generated.getNotAfter().toInstant().isAfter(now);
   }
 
-  private int replace(String party, X509Certificate renewed, RingUpdater updater)
+  private ChangeResult replace(String party, X509Certificate renewed, RingUpdater updater)
       throws IOException, InterruptedException {
     updater.ring().party(party).ifPresent(known -> checkReplacement(known, renewed, stolen));
     return updater.apply(

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.agent;
 
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.member.ConsoleNodes;
@@ -94,7 +95,7 @@ final class AgentConsentCommand implements Callable<Integer> {
       Console.say(name + " is a viewer, and needs no record");
       return ExitCode.DONE.code();
     }
-    return propose ? propose(account) : write(account);
+    return propose ? options.report(propose(account)) : write(account);
   }
 
   private String phrase() throws IOException {
@@ -108,9 +109,9 @@ final class AgentConsentCommand implements Callable<Integer> {
     return phrase;
   }
 
-  private int propose(Account account) throws IOException, InterruptedException {
+  private ChangeResult propose(Account account) throws IOException, InterruptedException {
     EnrolmentFile file = account.enrolment();
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       return updater.apply(
           ring -> PersonChange.enrol(ring, file, account.entry().device(), keys),
           name + " can approve in the console");

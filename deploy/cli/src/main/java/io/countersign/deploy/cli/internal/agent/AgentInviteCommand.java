@@ -7,6 +7,7 @@ import io.countersign.deploy.cli.internal.member.InvitationTerm;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.time.Clock;
@@ -69,7 +70,7 @@ final class AgentInviteCommand implements Callable<Integer> {
     String host = chosen.orElseGet(() -> ConsoleNodes.unusedName(ring));
     if (chosen.isEmpty()) {
       Console.say("no agents' node here may serve " + name + ", so the ring gets " + host);
-      int exit = nodes.add(host, change);
+      int exit = FailureHandler.exit(nodes.add(host, change).outcome()).code();
       if (exit != ExitCode.DONE.code()) {
         if (options.json()) {
           Console.json(Map.of("exit", exit, "node", host));

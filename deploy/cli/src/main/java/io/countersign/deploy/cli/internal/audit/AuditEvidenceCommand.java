@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.audit;
 
+import io.countersign.admin.AdminException;
 import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -109,7 +110,7 @@ final class AuditEvidenceCommand implements Callable<Integer> {
     try {
       return Optional.of(
           EvidenceFiles.checked(() -> EvidenceCheck.report(evidence, ring.genesis())));
-    } catch (CommandFailure failed) {
+    } catch (AdminException failed) {
       Console.say(
           "the evidence was written, but does not verify: "
               + failed.getMessage()

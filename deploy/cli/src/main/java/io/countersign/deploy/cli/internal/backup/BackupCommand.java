@@ -95,20 +95,21 @@ public final class BackupCommand implements Callable<Integer> {
       throw mistake("--need goes with --custodians");
     }
     Sealer sealer = new Sealer(options.existing(), output);
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       List<Custody.Copy> copies = copies(updater.ring());
       updater.requireVersion(AccessPolicy.RECORD_VERSION, "it lists backups");
       updater.whenActive(() -> seal(updater, sealer, copies));
-      return updater.apply(
-          ring -> {
-            RingChange listed = RingChange.of(ring);
-            copies.forEach(copy -> listed.custody(custody -> custody.with(copy)));
-            return listed;
-          },
-          copies.stream()
-              .map(Custody.Copy::party)
-              .distinct()
-              .collect(Collectors.joining(", ", "it lists copies of ", "")));
+      return options.report(
+          updater.apply(
+              ring -> {
+                RingChange listed = RingChange.of(ring);
+                copies.forEach(copy -> listed.custody(custody -> custody.with(copy)));
+                return listed;
+              },
+              copies.stream()
+                  .map(Custody.Copy::party)
+                  .distinct()
+                  .collect(Collectors.joining(", ", "it lists copies of ", ""))));
     }
   }
 
@@ -237,7 +238,7 @@ public final class BackupCommand implements Callable<Integer> {
       description = "List the copies that the ring's record names.",
       mixinStandardHelpOptions = true)
   int list(@Mixin RingOptions where) throws IOException, InterruptedException {
-    try (Session session = Session.current(where.existing())) {
+    try (Session session = Session.current(where.existing(), Console::say)) {
       List<CopyState> views = new ArrayList<>();
       for (CopyState copy : CopyState.all(session.ring())) {
         views.add(ServiceStore.judge(where.existing(), copy));
@@ -267,14 +268,15 @@ public final class BackupCommand implements Callable<Integer> {
       @Parameters(arity = "1..*", paramLabel = "COPY", description = "An id of 'backup list'.")
           List<String> ids)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(where, asked)) {
-      return updater.apply(
-          ring -> {
-            RingChange fewer = RingChange.of(ring);
-            ids.forEach(id -> fewer.custody(custody -> custody.withoutCopy(id)));
-            return fewer;
-          },
-          "it lists no copy " + String.join(", ", ids));
+    try (RingUpdater updater = asked.open(where)) {
+      return where.report(
+          updater.apply(
+              ring -> {
+                RingChange fewer = RingChange.of(ring);
+                ids.forEach(id -> fewer.custody(custody -> custody.withoutCopy(id)));
+                return fewer;
+              },
+              "it lists no copy " + String.join(", ", ids)));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.backup;
 
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.device.Follower;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -46,7 +47,7 @@ final class RestoreRecord {
   /** Waits for the restored devices, and has the record signed. Returns the exit code. */
   int sign(RingOptions options, List<Ticket> tickets) throws IOException, InterruptedException {
     List<String> up = awaitDevices(options.existing(), tickets);
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       List<Ticket> open =
           tickets.stream()
               .filter(ticket -> !ticket.isListed(updater.ring()))
@@ -58,7 +59,7 @@ final class RestoreRecord {
       if (!noRefresh) {
         updater.whenActive(() -> followRefresh(updater, tickets, refreshed));
       }
-      int exit =
+      ChangeResult result =
           updater.apply(
               ring -> {
                 RingChange listed = RingChange.of(ring);
@@ -75,10 +76,10 @@ final class RestoreRecord {
               tickets.stream()
                   .map(Ticket::party)
                   .collect(Collectors.joining(", ", "restored ", "")));
-      if (RingUpdater.isUnfinished(exit)) {
+      if (result.outcome().isUnfinished()) {
         Console.say(next(tickets));
       }
-      return exit;
+      return options.report(result);
     }
   }
 

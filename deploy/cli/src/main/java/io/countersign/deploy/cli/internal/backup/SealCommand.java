@@ -75,7 +75,7 @@ final class SealCommand implements Callable<Integer> {
         return keys.ring();
       }
     }
-    try (Session session = Session.current(folder)) {
+    try (Session session = Session.current(folder, Console::say)) {
       return session.ring();
     }
   }

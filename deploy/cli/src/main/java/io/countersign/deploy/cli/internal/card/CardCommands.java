@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.card;
 
+import io.countersign.admin.AdminException;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
@@ -16,6 +17,7 @@ import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.PinPrompt;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.HeldLocation;
 import io.countersign.deploy.config.internal.CertificateReader;
@@ -167,9 +169,10 @@ public final class CardCommands {
     try {
       // Checked again now that the card exists, because the output may be the card's own file.
       return write(request, output.of(name, options, List.of()), options);
-    } catch (CommandFailure e) {
+    } catch (AdminException e) {
       throw new CommandFailure(
-          e.exit(), e.getMessage() + ". The card was created: run 'countersign card enrol'");
+          FailureHandler.exit(e),
+          e.getMessage() + ". The card was created: run 'countersign card enrol'");
     }
   }
 

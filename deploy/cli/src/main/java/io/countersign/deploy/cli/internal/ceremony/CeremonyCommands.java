@@ -9,6 +9,7 @@ import io.countersign.deploy.ceremony.TableRun;
 import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.CeremonyFailure;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -123,7 +124,7 @@ public final class CeremonyCommands {
       run.leave(place.home());
     }
     Console.say("transcript and certificates: " + Records.folder(place.home(), plan));
-    CeremonyResult.require(fault);
+    CeremonyFailure.requireNone(fault);
     CeremonyResult.advice(place.home(), plan).forEach(Console::say);
     return ExitCode.DONE.code();
   }

@@ -4,8 +4,8 @@ import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.Rehearsal;
 import io.countersign.deploy.ceremony.RingTrial;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.CeremonyFailure;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.ceremony.Plan;
 import java.io.IOException;
@@ -51,7 +51,7 @@ final class CeremonyRehearseCommand implements Callable<Integer> {
     Clock clock = Clock.systemUTC();
     Plan plan = PlanFile.read(file, clock);
     Rehearsal.Result result = new Rehearsal(Console::say, clock).run(plan);
-    CeremonyResult.require(result.fault());
+    CeremonyFailure.requireNone(result.fault());
     RingTrial.Report trial = result.trial();
     if (format == RingOptions.Format.json) {
       Map<String, Object> json = new LinkedHashMap<>();

@@ -4,6 +4,7 @@ import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.LocalCeremony;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.CeremonyFailure;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -70,7 +71,7 @@ final class CeremonyResumeCommand implements Callable<Integer> {
         LocalCeremony ceremony =
             new LocalCeremony(home, plan, roster.person(), Console::say, Clock.systemUTC())) {
       administrator.signer().ifPresent(ceremony::administeredBy);
-      CeremonyResult.require(ceremony.run(/* apart= */ false));
+      CeremonyFailure.requireNone(ceremony.run(/* apart= */ false));
     }
     CeremonyResult.report(home, plan, place.json());
     return ExitCode.DONE.code();

@@ -6,6 +6,7 @@ import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.LocalCeremony;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.CeremonyFailure;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
@@ -79,7 +80,7 @@ final class CeremonyRunCommand implements Callable<Integer> {
         LocalCeremony ceremony =
             new LocalCeremony(home, plan, roster.person(), Console::say, clock)) {
       administrator.signer().ifPresent(ceremony::administeredBy);
-      CeremonyResult.require(ceremony.run(apart));
+      CeremonyFailure.requireNone(ceremony.run(apart));
     }
     CeremonyResult.report(home, plan, place.json());
     return ExitCode.DONE.code();

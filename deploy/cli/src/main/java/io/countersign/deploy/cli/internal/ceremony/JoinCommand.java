@@ -12,9 +12,9 @@ import io.countersign.deploy.ceremony.SeatProcess;
 import io.countersign.deploy.ceremony.TypedAnswer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.CeremonyFailure;
 import io.countersign.deploy.cli.internal.member.DeviceJoin;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
-import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.Endpoint;
@@ -239,7 +239,7 @@ public final class JoinCommand implements Callable<Integer> {
       }
     }
     folder.leave(seats);
-    CeremonyResult.require(fault);
+    CeremonyFailure.requireNone(fault);
   }
 
   /** Prepares an installed node for systemd if that is to run it, and returns how it is started. */

@@ -1,11 +1,9 @@
 package io.countersign.deploy.cli.internal.change;
 
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
-import io.countersign.protocol.evidence.AdminDocument;
-import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -17,10 +15,6 @@ public final class ChangeOptions {
   public static final String EXITS =
       "Exit codes: 0 done; 2 coordinator unreachable; 3 refused; 4 waiting for approval;"
           + " 5 cannot succeed at present; 6 integrity failure.";
-
-  private static final Duration SHORTEST = Duration.ofHours(1);
-  private static final Duration FOR_PEOPLE = Duration.ofDays(4);
-  private static final Duration LONGEST = Duration.ofSeconds(AdminDocument.MAX_VALIDITY_SECONDS);
 
   @Mixin private Confirmation confirmation = new Confirmation();
 
@@ -59,35 +53,17 @@ public final class ChangeOptions {
     return options;
   }
 
-  boolean isNotLocal() {
-    return notLocal;
-  }
-
-  Duration timeout() {
-    return wait;
-  }
-
   public Confirmation confirmation() {
     return confirmation;
   }
 
-  boolean replacesPending() {
-    return replacePending;
+  public ChangeSettings settings() {
+    return new ChangeSettings(wait, validFor, replacePending, notLocal);
   }
 
-  /**
-   * Returns the validity of the request for a record. It is no longer than approvers need, because
-   * a device that voted for this record votes for no other until it expires (I3).
-   */
-  Duration validity(Ring ring) {
-    if (validFor.isPresent()) {
-      if (validFor.get().compareTo(SHORTEST) < 0 || validFor.get().compareTo(LONGEST) > 0) {
-        throw new CommandFailure(ExitCode.LOCAL, "--valid-for must be from 1h to 7d");
-      }
-      return validFor.get();
-    }
-    Duration least = ring.policy().people().isEmpty() ? SHORTEST : FOR_PEOPLE;
-    Duration wanted = wait.compareTo(least) < 0 ? least : wait;
-    return wanted.compareTo(LONGEST) > 0 ? LONGEST : wanted;
+  /** Opens the ring for a change that reports to the terminal. */
+  public RingUpdater open(RingOptions options) throws IOException, InterruptedException {
+    return RingUpdater.open(
+        options.existing(), settings(), confirmation.listener(options.isNonInteractive()));
   }
 }

@@ -1,7 +1,6 @@
 package io.countersign.deploy.cli.internal.change;
 
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Requests;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.OwnerConsent;
@@ -27,9 +26,11 @@ final class Consents {
     List<OwnerConsent> needed = OwnerConsent.needed(session.ring(), content, version);
     List<Requests.Wish> wishes = new ArrayList<>();
     for (OwnerConsent consent : needed) {
-      Console.say(
-          "the approvers of key %s must consent first: %s"
-              .formatted(consent.key(), String.join("; ", consent.reasons())));
+      session
+          .listener()
+          .progress(
+              "the approvers of key %s must consent first: %s"
+                  .formatted(consent.key(), String.join("; ", consent.reasons())));
       wishes.add(
           signatures.agreement(
               consent.key(), consent.title(), consent.unsigned().octets(), consent.algorithm()));

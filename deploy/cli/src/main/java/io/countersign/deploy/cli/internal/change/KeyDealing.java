@@ -4,8 +4,6 @@ import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
@@ -80,7 +78,7 @@ public final class KeyDealing {
     PrivateFiles.replace(file, text);
     String does =
         purpose.equals(Purposes.UNWRAP) ? "unwraps secrets and never signs" : "signs only licences";
-    Console.say("generating the key " + name + ", which " + does);
+    updater.progress("generating the key " + name + ", which " + does);
     return new KeyDealing(
         updater, new FurtherKeys(home, ring, line -> {}, Clock.systemUTC()), file);
   }
@@ -99,7 +97,7 @@ public final class KeyDealing {
     Path transcript = before.transcript().read().map(Path::of).filter(Files::exists).orElse(null);
     if (transcript == null) {
       Plan plan = checked(further.plan(file), updater);
-      CeremonyResult.require(further.deal(plan));
+      CeremonyFailure.requireNone(further.deal(plan));
       transcript = further.transcript(plan);
       dealt.accept(transcript);
     }
@@ -110,8 +108,8 @@ public final class KeyDealing {
   }
 
   /** Forgets the dealt keys unless the command is to be repeated, and returns the exit code. */
-  public int endWith(int exit) throws IOException {
-    return before.transcript().endWith(exit);
+  public ChangeResult endWith(ChangeResult result) throws IOException {
+    return before.transcript().endWith(result);
   }
 
   /** Adds those keys of a ceremony that the ring lacks to a change, and returns their names. */

@@ -2,7 +2,6 @@ package io.countersign.deploy.cli.internal.change;
 
 import io.countersign.coordinator.LocksView;
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.unlock.UnlockRequests;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.Configuration;
@@ -58,15 +57,19 @@ final class LockRenewal {
         if (UnlockRequests.isStale(locks, key)) {
           String id = UnlockRequests.file(session, key, locks).orElseThrow().id();
           filed.add(id);
-          Console.say(
-              "key %s is still locked for the earlier cards, whose holders must unlock it now: request %s"
-                  .formatted(key, id));
+          session
+              .listener()
+              .progress(
+                  "key %s is still locked for the earlier cards, whose holders must unlock it now: request %s"
+                      .formatted(key, id));
         }
       }
     } catch (ApiException e) {
-      Console.say(
-          "no unlock request could be filed (%s): run 'countersign unlock KEY' for %s"
-              .formatted(e.getMessage(), String.join(", ", keys)));
+      session
+          .listener()
+          .progress(
+              "no unlock request could be filed (%s): run 'countersign unlock KEY' for %s"
+                  .formatted(e.getMessage(), String.join(", ", keys)));
     }
     return filed;
   }

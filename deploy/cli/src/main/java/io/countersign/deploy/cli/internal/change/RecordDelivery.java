@@ -4,7 +4,6 @@ import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.deploy.cli.internal.session.RecordSync;
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.NodeConfigReader;
@@ -157,7 +156,9 @@ public final class RecordDelivery {
       }
     } while (!behind.isEmpty() && System.nanoTime() - deadline < 0);
     if (!behind.isEmpty()) {
-      Console.say("these nodes have not applied it yet: " + String.join(", ", behind));
+      session
+          .listener()
+          .progress("these nodes have not applied it yet: " + String.join(", ", behind));
     }
     return behind;
   }
@@ -193,9 +194,11 @@ public final class RecordDelivery {
     }
     awaited.forEach(
         (key, devices) ->
-            Console.say(
-                "key %s could still sign without this change, because %s have not confirmed it: start or upgrade them, then repeat this command"
-                    .formatted(key, String.join(", ", devices))));
+            session
+                .listener()
+                .progress(
+                    "key %s could still sign without this change, because %s have not confirmed it: start or upgrade them, then repeat this command"
+                        .formatted(key, String.join(", ", devices))));
     return awaited.isEmpty();
   }
 
@@ -220,10 +223,11 @@ public final class RecordDelivery {
         AdminDocument.proposedConfiguration(document, session.ring());
         return Optional.of(document);
       } catch (EvidenceException e) {
-        Console.say(
-            Console.shown(
+        session
+            .listener()
+            .progress(
                 "the record that %s named is not the next one: %s"
-                    .formatted(String.join(", ", promise.devices()), e.getMessage())));
+                    .formatted(String.join(", ", promise.devices()), e.getMessage()));
       }
     }
     return Optional.empty();

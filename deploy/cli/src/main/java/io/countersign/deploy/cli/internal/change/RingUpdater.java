@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.change;
 
+import io.countersign.admin.Listener;
+import io.countersign.client.Outcome;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.local.RingFolder;
@@ -48,9 +48,12 @@ public final class RingUpdater implements AutoCloseable {
   /** The usual reason for records of version 2. */
   public static final String TOO_LARGE = "a record of version 1 would be longer than 1 MiB";
 
+  public static final String NOT_CONFIRMED =
+      "not confirmed, so nothing was changed: answer yes, or add --yes";
+
   private final Session session;
-  private final RingOptions options;
-  private final ChangeOptions asked;
+  private final RingFolder folder;
+  private final ChangeSettings asked;
   private final Clock clock = Clock.systemUTC();
   private final RecordDelivery delivery;
   private final Drafts drafts;
@@ -64,7 +67,7 @@ public final class RingUpdater implements AutoCloseable {
   private int earliestVersion = RingRecord.VERSION;
   private boolean confirmed;
   private boolean revokes;
-  private ExitCode outcome = ExitCode.DONE;
+  private Outcome outcome = Outcome.DONE;
 
   /** A change to the current configuration. It must be empty if the ring already has it. */
   @FunctionalInterface
@@ -78,19 +81,19 @@ public final class RingUpdater implements AutoCloseable {
     void run() throws IOException, InterruptedException;
   }
 
-  private RingUpdater(Session session, RingOptions options, ChangeOptions asked) {
+  private RingUpdater(Session session, RingFolder folder, ChangeSettings asked) {
     this.session = session;
-    this.options = options;
+    this.folder = folder;
     this.asked = asked;
-    this.delivery = new RecordDelivery(session, options.existing());
+    this.delivery = new RecordDelivery(session, folder);
     this.drafts = new Drafts(session.keys().records().path(), clock);
     this.signatures = new Signatures(session, asked.timeout(), clock);
   }
 
   /** Opens the requester's keys and fetches the records that it lacks. */
-  public static RingUpdater open(RingOptions options, ChangeOptions asked)
+  public static RingUpdater open(RingFolder folder, ChangeSettings asked, Listener listener)
       throws IOException, InterruptedException {
-    RingUpdater updater = new RingUpdater(Session.open(options.existing()), options, asked);
+    RingUpdater updater = new RingUpdater(Session.open(folder, listener), folder, asked);
     boolean fetched = false;
     try {
       updater.delivery.fetch();
@@ -112,7 +115,11 @@ public final class RingUpdater implements AutoCloseable {
   }
 
   public RingFolder folder() {
-    return options.existing();
+    return folder;
+  }
+
+  public void progress(String line) {
+    session.listener().progress(line);
   }
 
   public Signatures signatures() {
@@ -155,12 +162,12 @@ public final class RingUpdater implements AutoCloseable {
     delivery.fetch();
   }
 
-  /** Sets the exit code for a step that ends without reaching its goal. */
-  public void endWith(ExitCode exit) {
-    outcome = exit;
+  /** Sets the outcome of a step that ends without reaching its goal. */
+  public void endWith(Outcome state) {
+    outcome = state;
   }
 
-  /** Adds a field to the JSON result. */
+  /** Adds a detail to the result. */
   public void report(String field, Object value) {
     reported.put(field, value);
   }
@@ -185,32 +192,35 @@ public final class RingUpdater implements AutoCloseable {
       throws IOException, InterruptedException {
     if (version > Math.max(earliestVersion, ring().formatVersion())) {
       RecordReaders.of(session, folder()).require(record, version, reason);
-      Console.say(
+      progress(
           "this needs records of version %s, because %s; requesters, approvers and each machine's installed package have to upgrade too"
               .formatted(version, reason));
     }
   }
 
-  /** Shows what is about to happen and, at a terminal, asks. {@link #apply} does not ask again. */
+  /** Has the listener confirm what is about to happen. {@link #apply} does not ask again. */
   public void confirm(List<String> consequences) {
-    asked.confirmation().require(consequences, options.isNonInteractive() || confirmed);
+    if (confirmed) {
+      consequences.forEach(this::progress);
+    } else if (!session.listener().confirm(consequences)) {
+      throw new CommandFailure(ExitCode.LOCAL, NOT_CONFIRMED);
+    }
     confirmed = true;
   }
 
   /** Like {@link #apply(Change, List, String)}, without warnings. */
-  public int apply(Change change, String done) throws IOException, InterruptedException {
+  public ChangeResult apply(Change change, String done) throws IOException, InterruptedException {
     return apply(change, List.of(), done);
   }
 
   /**
-   * Has a change signed, waits until the nodes apply it, and prints the result. An empty change, as
-   * when a command is repeated, succeeds.
+   * Has a change signed, and waits until the nodes apply it. An empty change, as when a command is
+   * repeated, succeeds.
    *
    * @param warnings lines to show and confirm with the difference
-   * @param done the message to print on success
-   * @return the exit code
+   * @param done the message to report on success
    */
-  public int apply(Change change, List<String> warnings, String done)
+  public ChangeResult apply(Change change, List<String> warnings, String done)
       throws IOException, InterruptedException {
     return run(
         () -> {
@@ -220,7 +230,7 @@ public final class RingUpdater implements AutoCloseable {
             if (drafts.finished(ring()).isPresent()) {
               behind = delivery.awaitApplied(); // The coordinator may only just have applied it.
             }
-            Console.say(
+            progress(
                 "nothing was changed, because record %s of ring %s already has this: %s"
                     .formatted(ring().sequence(), ring().name(), done));
             renewLocksOfFinished();
@@ -229,13 +239,13 @@ public final class RingUpdater implements AutoCloseable {
             signAndSubmit(wanted.get(), warnings);
             whenSigned.run();
             behind = delivery.awaitApplied();
-            Console.say(
+            progress(
                 "record %d of ring %s is active: %s"
                     .formatted(ring().sequence(), ring().name(), done));
             renewLocks(before);
           }
           if (revokes && !delivery.awaitStatements()) {
-            endWith(ExitCode.PENDING);
+            endWith(Outcome.PENDING);
           }
           drafts.forgetFinished(ring());
           signatures.forgetObtained();
@@ -262,10 +272,8 @@ public final class RingUpdater implements AutoCloseable {
     }
   }
 
-  /**
-   * Runs a step that asks for {@link #signatures}, prints the result, and returns the exit code.
-   */
-  public int run(Step step) throws IOException, InterruptedException {
+  /** Runs a step that asks for {@link #signatures}. */
+  public ChangeResult run(Step step) throws IOException, InterruptedException {
     try {
       step.run();
       return result(outcome);
@@ -274,29 +282,16 @@ public final class RingUpdater implements AutoCloseable {
     }
   }
 
-  /** Prints why a request is not signed, and returns the exit code. */
-  public int result(Signatures.Unsigned unsigned) {
-    Console.say(String.valueOf(unsigned.getMessage()));
+  /** Reports why a request is not signed. */
+  public ChangeResult result(Signatures.Unsigned unsigned) {
+    progress(String.valueOf(unsigned.getMessage()));
     report("request", unsigned.request());
-    return result(unsigned.exit());
+    return result(unsigned.outcome());
   }
 
-  private int result(ExitCode exit) {
-    if (options.json()) {
-      Map<String, Object> view = new LinkedHashMap<>();
-      view.put("exit", exit.code());
-      view.put("record", ring().sequence());
-      view.put("hash", ring().hash().hex());
-      view.put("behind", behind);
-      view.putAll(reported);
-      Console.json(view);
-    }
-    return exit.code();
-  }
-
-  /** Returns true if an exit code means that the same command is to be run again. */
-  public static boolean isUnfinished(int exit) {
-    return exit == ExitCode.PENDING.code() || exit == ExitCode.CANNOT_SUCCEED.code();
+  private ChangeResult result(Outcome state) {
+    return new ChangeResult(
+        state, ring().sequence(), ring().hash().hex(), behind, new LinkedHashMap<>(reported));
   }
 
   /** Returns the changed configuration, or empty if nothing would change. */
@@ -333,7 +328,7 @@ public final class RingUpdater implements AutoCloseable {
     if (!warnings.isEmpty() || (begun.isEmpty() && version >= AccessPolicy.RECORD_VERSION)) {
       confirm(lines);
     } else {
-      lines.forEach(Console::say);
+      lines.forEach(this::progress);
     }
     drafts.keep(ring(), content, version);
     Map<String, Octets> consents;
@@ -358,7 +353,8 @@ public final class RingUpdater implements AutoCloseable {
       throws IOException, InterruptedException {
     RingRecord present = withPresentParties(content.record());
     Optional<String> reason =
-        new Version4(ring(), content, RecordReaders.of(session, folder())).reason(present, begun);
+        new Version4(ring(), content, RecordReaders.of(session, folder()), session.listener())
+            .reason(present, begun);
     if (begun && drafts.version(ring(), content) >= Versions.PROOFS) {
       earliestVersion = Versions.PROOFS;
     } else if (reason.isPresent()) {
@@ -367,17 +363,13 @@ public final class RingUpdater implements AutoCloseable {
     }
   }
 
-  /**
-   * Has the record approved again, and signed, that devices are bound to.
-   *
-   * @return the exit code
-   */
-  public int finishPromised() throws IOException, InterruptedException {
+  /** Has the record approved again, and signed, that devices are bound to. */
+  public ChangeResult finishPromised() throws IOException, InterruptedException {
     return run(
         () -> {
           Optional<byte[]> promised = delivery.promised();
           if (promised.isEmpty()) {
-            Console.say(
+            progress(
                 "ring %s is at record %d, and no running device is bound to another"
                     .formatted(ring().name(), ring().sequence()));
             return;
@@ -403,9 +395,9 @@ public final class RingUpdater implements AutoCloseable {
             }
           }
           behind = delivery.awaitApplied();
-          Console.say("record %d of ring %s is active".formatted(sequence, ring().name()));
+          progress("record %d of ring %s is active".formatted(sequence, ring().name()));
           if (!delivery.awaitStatements()) {
-            endWith(ExitCode.PENDING);
+            endWith(Outcome.PENDING);
           }
           signatures.forgetObtained();
           renewLocks(before);
@@ -442,7 +434,7 @@ public final class RingUpdater implements AutoCloseable {
     RecordDraft draft =
         RecordDraft.of(ring(), content, consents, earliestVersion, Wire.MAX_CONTENT);
     if (draft.remaining() > 0) {
-      Console.say(
+      progress(
           "this change is too large for one record: record %s and %s more have to be approved"
               .formatted(content.record().sequence(), draft.remaining()));
     }
@@ -476,11 +468,11 @@ public final class RingUpdater implements AutoCloseable {
               && !other.name().startsWith(MemberCertificate.NAME_PREFIX)
               && other.requester().equals(session.config().requester());
       if (competes && asked.replacesPending()) {
-        Console.say(
+        progress(
             "the earlier change, request %s, is %s"
                 .formatted(other.id(), session.api().cancel(other.id()).state()));
       } else if (competes) {
-        Console.say(
+        progress(
             "another change still waits, request %s. Whichever is approved first ends the other, whose command must then be run again; --replace-pending cancels it now"
                 .formatted(other.id()));
       }

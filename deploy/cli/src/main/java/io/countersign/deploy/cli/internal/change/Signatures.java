@@ -1,11 +1,10 @@
 package io.countersign.deploy.cli.internal.change;
 
+import io.countersign.client.Outcome;
 import io.countersign.coordinator.RequestView;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.session.Outcomes;
+import io.countersign.deploy.cli.internal.session.RequestOutcomes;
 import io.countersign.deploy.cli.internal.session.RequestProgress;
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.client.Signing;
@@ -41,17 +40,17 @@ public final class Signatures {
   public static final class Unsigned extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final ExitCode exit;
+    private final Outcome outcome;
     private final String request;
 
-    private Unsigned(ExitCode exit, String request, String sentence) {
+    private Unsigned(Outcome outcome, String request, String sentence) {
       super(sentence);
-      this.exit = exit;
+      this.outcome = outcome;
       this.request = request;
     }
 
-    public ExitCode exit() {
-      return exit;
+    public Outcome outcome() {
+      return outcome;
     }
 
     /** Returns the request's id. */
@@ -112,7 +111,7 @@ public final class Signatures {
                 .submit(
                     session.requests().of(wish).jws().text(),
                     wish.document().content().orElse(null));
-        Console.say("request " + view.id() + " is for " + wish.name());
+        session.listener().progress("request " + view.id() + " is for " + wish.name());
       }
     }
     List<Octets> signatures = new ArrayList<>();
@@ -131,15 +130,19 @@ public final class Signatures {
   private Octets obtain(Requests.Wish wish, Duration wait)
       throws IOException, InterruptedException {
     SigningOutcome outcome =
-        new Signing(session.api(), session.requests(), clock, new RequestProgress(Console::say))
+        new Signing(
+                session.api(),
+                session.requests(),
+                clock,
+                new RequestProgress(session.listener()::progress))
             .run(wish, wait);
     if (outcome instanceof SigningOutcome.Signed signed) {
       obtained.add(wish);
       return signed.signature();
     }
-    ExitCode exit = Outcomes.exit(outcome);
+    Outcome state = RequestOutcomes.of(outcome);
     throw new Unsigned(
-        exit, outcome.view().id(), Outcomes.sentence(outcome.view(), exit, wish.name()));
+        state, outcome.view().id(), RequestOutcomes.sentence(outcome.view(), state, wish.name()));
   }
 
   /** Forgets the signed requests, once their results are safe. */

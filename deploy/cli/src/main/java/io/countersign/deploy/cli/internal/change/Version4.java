@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.change;
 
-import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.admin.Listener;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.OwnerConsent;
@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** Decides whether a change moves a ring of an earlier version to records of version 4. */
-record Version4(Ring ring, Configuration next, RecordReaders readers) {
+record Version4(Ring ring, Configuration next, RecordReaders readers, Listener listener) {
   /**
    * Returns why it does, as a clause. Devices of this build demand it for a consent. A resharing
    * only benefits from it, so it does not move a ring that is being restored, or one that names its
@@ -39,7 +39,7 @@ record Version4(Ring ring, Configuration next, RecordReaders readers) {
         && readers.allRead(present, Versions.PROOFS)) {
       return Optional.of("new shares then outdate stolen copies of devices");
     }
-    Console.say(
+    listener.progress(
         "new shares outdate a stolen copy of a device's directory only after 'countersign admin refresh --all --upgrade-records': see docs/upgrading.md");
     return Optional.empty();
   }

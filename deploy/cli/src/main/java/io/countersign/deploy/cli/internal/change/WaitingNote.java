@@ -36,10 +36,10 @@ public final class WaitingNote {
   }
 
   /** Removes the note unless the command is to be repeated, and returns the exit code. */
-  public int endWith(int exit) throws IOException {
-    if (!RingUpdater.isUnfinished(exit)) {
+  public ChangeResult endWith(ChangeResult result) throws IOException {
+    if (!result.outcome().isUnfinished()) {
       Files.deleteIfExists(file);
     }
-    return exit;
+    return result;
   }
 }

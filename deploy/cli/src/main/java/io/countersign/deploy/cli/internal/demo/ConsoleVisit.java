@@ -4,6 +4,7 @@ import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.console.ConsoleNode;
 import io.countersign.deploy.cli.internal.member.ConsoleNodes;
@@ -72,14 +73,14 @@ final class ConsoleVisit {
     EnrolmentFile file = new EnrolmentFile(jws, Enrolment.verified(jws));
     Console.say("== 4. the ring signs a record: key main signs nothing without your approval");
     ChangeOptions change = CommandLine.populateCommand(new ChangeOptions(), "--yes");
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
-      int exit =
+    try (RingUpdater updater = change.open(options)) {
+      ChangeResult result =
           updater.apply(
               ring ->
                   PersonChange.enrol(ring, file, "all", List.of(LocalPlan.MAIN))
                       .policy(policy -> policy.with(needingEveryone(ring))),
               NAME + " can approve");
-      if (exit != ExitCode.DONE.code()) {
+      if (!result.isDone()) {
         throw new CommandFailure(ExitCode.REMOTE, "the ring did not sign the record");
       }
     }

@@ -62,7 +62,7 @@ public final class AddDeviceCommand implements Callable<Integer> {
     if (noKey && (!keyNames.isEmpty() || threshold.isPresent())) {
       throw Names.mistake("--no-key goes with neither --key nor --threshold");
     }
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       Ring ring = updater.ring();
       Resharing resharing = new Resharing(updater, options, holders);
       List<Ring.KeySet> keys = noKey ? List.of() : resharing.keys(keyNames, keyNames.isEmpty());
@@ -71,7 +71,8 @@ public final class AddDeviceCommand implements Callable<Integer> {
         resharing.admit(name, Order.devices(ring, ring.swa()).get(0));
       }
       keys.forEach(key -> resharing.order().add(key, joining, threshold));
-      return resharing.run(keys, joining, List.of(), "the ring has " + Names.listed(joining));
+      return options.report(
+          resharing.run(keys, joining, List.of(), "the ring has " + Names.listed(joining)));
     }
   }
 }

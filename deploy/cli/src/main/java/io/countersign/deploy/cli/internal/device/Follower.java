@@ -1,11 +1,10 @@
 package io.countersign.deploy.cli.internal.device;
 
+import io.countersign.client.Outcome;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.internal.status.OpenShares;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.policy.Names;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.unlock.UnlockRequests;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.Ring;
@@ -91,16 +90,16 @@ public final class Follower {
     updater.report("keys", goal.keys(view).toList());
     updater.report("orders", goal.orders(view).toList());
     if (reached) {
-      goal.keys(view).flatMap(key -> lines(key).stream()).forEach(Console::say);
+      goal.keys(view).flatMap(key -> lines(key).stream()).forEach(updater::progress);
     } else {
       boolean blocked = goal.orders(view).anyMatch(CustodyView.Order::blocked);
-      Console.say(
+      updater.progress(
           "the order is approved but not finished. %s; repeat this command to follow it"
               .formatted(
                   blocked
                       ? "It stands still until somebody does what it waits for"
                       : "The ring goes on by itself"));
-      updater.endWith(blocked ? ExitCode.CANNOT_SUCCEED : ExitCode.PENDING);
+      updater.endWith(blocked ? Outcome.CANNOT_SUCCEED : Outcome.PENDING);
     }
   }
 
@@ -176,7 +175,7 @@ public final class Follower {
 
   private void say(String topic, String text) {
     if (!text.equals(said.put(topic, text))) {
-      Console.say(Console.shown(text));
+      updater.progress(text);
     }
   }
 

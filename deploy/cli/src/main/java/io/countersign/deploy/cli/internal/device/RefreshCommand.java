@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.policy.Names;
@@ -61,7 +62,7 @@ public final class RefreshCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Optional<Duration> interval = every.map(RefreshCommand::interval);
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       if (upgradeRecords) {
         updater.requireVersion(Versions.PROOFS, "--upgrade-records asks for them");
       }
@@ -70,12 +71,13 @@ public final class RefreshCommand implements Callable<Integer> {
       String names = Names.listed(keys.stream().map(Ring.KeySet::name).toList());
       if (interval.isPresent()) {
         keys.forEach(key -> resharing.order().schedule(key, interval.get()));
-        return updater.apply(
-            ring -> resharing.order().change(),
-            interval.get().isZero()
-                ? "no refresh of " + names + " is scheduled"
-                : "a refresh of %s is scheduled every %s"
-                    .formatted(names, Durations.text(interval.get())));
+        return options.report(
+            updater.apply(
+                ring -> resharing.order().change(),
+                interval.get().isZero()
+                    ? "no refresh of " + names + " is scheduled"
+                    : "a refresh of %s is scheduled every %s"
+                        .formatted(names, Durations.text(interval.get()))));
       }
       BegunRefreshes begun =
           new BegunRefreshes(updater.session().keys().records().path(), Clock.systemUTC());
@@ -89,11 +91,12 @@ public final class RefreshCommand implements Callable<Integer> {
           begun.note(key);
         }
       }
-      int exit = resharing.run(keys, List.of(), List.of(), "a refresh of " + names + " is ordered");
-      if (!RingUpdater.isUnfinished(exit)) {
+      ChangeResult result =
+          resharing.run(keys, List.of(), List.of(), "a refresh of " + names + " is ordered");
+      if (!result.outcome().isUnfinished()) {
         begun.forget(keys);
       }
-      return exit;
+      return options.report(result);
     }
   }
 

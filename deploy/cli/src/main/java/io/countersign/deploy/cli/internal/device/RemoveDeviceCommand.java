@@ -45,7 +45,7 @@ public final class RemoveDeviceCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       if (now) {
         updater.revoking();
       }
@@ -53,11 +53,12 @@ public final class RemoveDeviceCommand implements Callable<Integer> {
       List<String> leaving = named.stream().distinct().map(resharing::device).toList();
       resharing.order().remove(leaving, threshold);
       resharing.retire(leaving, now);
-      return resharing.run(
-          Order.keysOf(updater.ring(), leaving),
-          List.of(),
-          leaving,
-          "the removal of " + Names.listed(leaving) + " is ordered");
+      return options.report(
+          resharing.run(
+              Order.keysOf(updater.ring(), leaving),
+              List.of(),
+              leaving,
+              "the removal of " + Names.listed(leaving) + " is ordered"));
     }
   }
 }

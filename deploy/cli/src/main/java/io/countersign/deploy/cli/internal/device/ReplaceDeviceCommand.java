@@ -47,7 +47,7 @@ public final class ReplaceDeviceCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       if (now) {
         updater.revoking();
       }
@@ -60,11 +60,12 @@ public final class ReplaceDeviceCommand implements Callable<Integer> {
       resharing.admit(with, old);
       resharing.order().replace(old, with);
       resharing.retire(leaving, now);
-      return resharing.run(
-          Order.keysOf(updater.ring(), List.of(old, with)),
-          List.of(with),
-          leaving,
-          "the replacement of %s with %s is ordered".formatted(old, with));
+      return options.report(
+          resharing.run(
+              Order.keysOf(updater.ring(), List.of(old, with)),
+              List.of(with),
+              leaving,
+              "the replacement of %s with %s is ordered".formatted(old, with)));
     }
   }
 }

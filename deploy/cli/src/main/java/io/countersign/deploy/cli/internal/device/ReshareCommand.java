@@ -59,7 +59,7 @@ public final class ReshareCommand implements Callable<Integer> {
           "give --threshold, --devices or both; or --cancel alone. For new shares and no other"
               + " change, run 'countersign admin refresh'");
     }
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       Ring ring = updater.ring();
       Resharing resharing = new Resharing(updater, options, holders);
       Order order = resharing.order();
@@ -67,7 +67,8 @@ public final class ReshareCommand implements Callable<Integer> {
       String names = Names.listed(keys.stream().map(Ring.KeySet::name).toList());
       if (cancel) {
         keys.forEach(order::cancel);
-        return updater.apply(current -> order.change(), "no resharing of " + names + " is ordered");
+        return options.report(
+            updater.apply(current -> order.change(), "no resharing of " + names + " is ordered"));
       }
       for (Ring.KeySet key : keys) {
         order.reshare(
@@ -75,7 +76,8 @@ public final class ReshareCommand implements Callable<Integer> {
             threshold.orElse(key.record().threshold()),
             devices.isEmpty() ? Order.devices(ring, key) : Names.devices(ring, devices));
       }
-      return resharing.run(keys, List.of(), List.of(), "a resharing of " + names + " is ordered");
+      return options.report(
+          resharing.run(keys, List.of(), List.of(), "a resharing of " + names + " is ordered"));
     }
   }
 }

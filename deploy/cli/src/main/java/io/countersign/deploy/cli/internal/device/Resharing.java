@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
 import io.countersign.deploy.cli.internal.member.LocalDevices;
@@ -103,7 +104,8 @@ final class Resharing {
   }
 
   /** Has the order signed, follows it, and returns the exit code. */
-  int run(List<Ring.KeySet> keys, List<String> joining, List<String> leaving, String ordered)
+  ChangeResult run(
+      List<Ring.KeySet> keys, List<String> joining, List<String> leaving, String ordered)
       throws IOException, InterruptedException {
     List<String> names = keys.stream().map(Ring.KeySet::name).toList();
     if (joining.stream().noneMatch(remote::has)) {

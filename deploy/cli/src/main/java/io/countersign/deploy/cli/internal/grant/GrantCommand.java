@@ -103,7 +103,7 @@ public final class GrantCommand implements Callable<Integer> {
       throw usage("give --count, the number of documents, from 1 to " + Grant.MAX_COUNT);
     }
     Optional<Instant> start = start(Instant.now());
-    try (Session session = Session.current(options.existing())) {
+    try (Session session = Session.current(options.existing(), Console::say)) {
       Grants.Wish wish =
           new Grants.Wish(key, purposes(session.signingKey(key)), count, start, valid);
       RequestProgress progress = new RequestProgress(Console::say);

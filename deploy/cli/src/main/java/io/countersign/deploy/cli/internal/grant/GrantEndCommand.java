@@ -35,7 +35,7 @@ final class GrantEndCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     String digits = RequestIds.digits(id);
-    try (Session session = Session.current(options.existing())) {
+    try (Session session = Session.current(options.existing(), Console::say)) {
       RequestView view = FrozenSigning.view(Grants.end(session.access(), digits));
       if (options.json()) {
         Console.json(view);

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.AdminException;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.delegation.Authority;
@@ -10,6 +11,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.session.RecordSync;
 import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Inbox;
 import io.countersign.deploy.client.internal.CardConnection;
@@ -250,8 +252,8 @@ final class Approver implements AutoCloseable {
       if (e.status() != NOT_FOUND && !e.refused()) {
         throw e;
       }
-    } catch (CommandFailure e) {
-      if (e.exit() != ExitCode.REMOTE) {
+    } catch (AdminException e) {
+      if (FailureHandler.exit(e) != ExitCode.REMOTE) {
         throw e;
       }
     }

@@ -75,7 +75,7 @@ public final class ApproverOptions {
   public Ring currentRing(ApproverCard opened) throws InterruptedException {
     Optional<ConnectionFile> file = connectionFile();
     if (file.isEmpty()) {
-      try (Session session = Session.current(ring.existing())) {
+      try (Session session = Session.current(ring.existing(), Console::say)) {
         return session.ring();
       }
     }
@@ -109,7 +109,7 @@ public final class ApproverOptions {
   }
 
   Session requester() {
-    return Session.open(ring.existing());
+    return Session.open(ring.existing(), Console::say);
   }
 
   Optional<ConnectionFile> connectionFile() {

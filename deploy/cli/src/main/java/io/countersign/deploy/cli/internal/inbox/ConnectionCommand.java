@@ -45,7 +45,7 @@ public final class ConnectionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (Session session = Session.open(options.existing())) {
+    try (Session session = Session.open(options.existing(), Console::say)) {
       OutputFile target =
           OutputFile.of(
                   output.isEmpty() ? OutputFile.derived(options.ring() + ".connection") : output,

@@ -83,7 +83,7 @@ public final class AddNodeCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--local and --role go together: a join request names its own role");
     }
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       Ring now = updater.ring();
       List<JoinRequest> requests =
           handover.isLocal()
@@ -140,12 +140,15 @@ public final class AddNodeCommand implements Callable<Integer> {
       }
       handover.prepare(updater, options, requests, files, options.home(), settings);
       join.provideUnwrapKey(handover.isLocal() ? Optional.of(options.home()) : Optional.empty());
-      return join.endWith(
-          updater.apply(
-              ring -> join.addTo(PartyChanges.addNodes(ring, requests, guarded), ring),
-              warnings,
-              "the ring has "
-                  + requests.stream().map(JoinRequest::name).collect(Collectors.joining(", "))));
+      return options.report(
+          join.endWith(
+              updater.apply(
+                  ring -> join.addTo(PartyChanges.addNodes(ring, requests, guarded), ring),
+                  warnings,
+                  "the ring has "
+                      + requests.stream()
+                          .map(JoinRequest::name)
+                          .collect(Collectors.joining(", ")))));
     }
   }
 

@@ -66,7 +66,7 @@ public final class AddRequesterCommand implements Callable<Integer> {
           "--local and --into DIR go together: each requester has its own home directory");
     }
     Path home = into == null ? options.home() : RingOptions.home(into);
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       Ring now = updater.ring();
       if (new Installer(home, Welcome.of(updater.session(), updater.folder()), now)
           .knownFingerprint()
@@ -81,9 +81,10 @@ public final class AddRequesterCommand implements Callable<Integer> {
               : handover.read(List.of(file), now, options.isNonInteractive());
       JoinRequest request = requests.get(0);
       handover.prepare(updater, options, requests, List.of(file), home, new NodeSettings());
-      return updater.apply(
-          ring -> PartyChanges.addRequester(ring, request, person, keys),
-          "requester " + request.name() + " is added");
+      return options.report(
+          updater.apply(
+              ring -> PartyChanges.addRequester(ring, request, person, keys),
+              "requester " + request.name() + " is added"));
     }
   }
 }

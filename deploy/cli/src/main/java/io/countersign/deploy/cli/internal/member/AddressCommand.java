@@ -54,7 +54,7 @@ public final class AddressCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Endpoint to = JoinRequest.endpoint(address);
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       Ring now = updater.ring();
       if (!PartyChanges.move(now, name, to).changesNothing() && !force) {
         Handover.requireAllReachable(updater, name);
@@ -66,8 +66,9 @@ public final class AddressCommand implements Callable<Integer> {
             Handover.write(welcome, file, updater.ring(), "node install").forEach(updater::report);
             new Installer(options.home(), welcome, updater.ring()).updateParties(Map.of());
           });
-      return updater.apply(
-          ring -> PartyChanges.move(ring, name, to), warnings(now, to), name + " is at " + to);
+      return options.report(
+          updater.apply(
+              ring -> PartyChanges.move(ring, name, to), warnings(now, to), name + " is at " + to));
     }
   }
 

@@ -4,6 +4,7 @@ import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -125,9 +126,10 @@ public final class ConsoleNodes {
   }
 
   /** Adds an agents' node to a local ring, and returns the exit code. It prints no JSON. */
-  public int add(String node, ChangeOptions change) throws IOException, InterruptedException {
+  public ChangeResult add(String node, ChangeOptions change)
+      throws IOException, InterruptedException {
     RingOptions text = RingOptions.of(options.home(), options.ring(), options.isNonInteractive());
-    try (RingUpdater updater = RingUpdater.open(text, change)) {
+    try (RingUpdater updater = change.open(text)) {
       List<JoinRequest> requests =
           List.of(Handover.localRequest(updater.ring(), text.home(), node, Role.AGENTS));
       CommandLine.populateCommand(new Handover(), "--local")

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.client.internal.Attachments;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.local.LocalPlan;
@@ -61,8 +62,8 @@ public final class LocalService {
    *
    * @return the exit code
    */
-  public int create(Duration wait) throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, ChangeOptions.waiting(wait))) {
+  public ChangeResult create(Duration wait) throws IOException, InterruptedException {
+    try (RingUpdater updater = ChangeOptions.waiting(wait).open(options)) {
       Ring now = updater.ring();
       ServiceOptions service =
           ServiceOptions.withKeys(

@@ -47,7 +47,7 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       List<JoinRequest> requests =
           handover.isLocal()
               ? List.of(localRequest(updater))
@@ -71,8 +71,11 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
         warnings.add("A satellite that has lost its log has every device switched on.");
       }
       handover.prepare(updater, options, requests, List.of(file), options.home(), settings);
-      return updater.apply(
-          ring -> PartyChanges.replace(ring, request), warnings, request.name() + " has new keys");
+      return options.report(
+          updater.apply(
+              ring -> PartyChanges.replace(ring, request),
+              warnings,
+              request.name() + " has new keys"));
     }
   }
 

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.KeyDealing;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.protocol.ceremony.Outcome;
@@ -117,7 +118,7 @@ final class ServiceJoin {
   }
 
   /** Returns the command's exit code, after removing what a repeated command would not need. */
-  int endWith(int exit) throws IOException {
-    return dealing.isPresent() ? dealing.get().endWith(exit) : exit;
+  ChangeResult endWith(ChangeResult result) throws IOException {
+    return dealing.isPresent() ? dealing.get().endWith(result) : result;
   }
 }

@@ -37,7 +37,7 @@ public final class WelcomeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     OutputFile file = Handover.output(output, options.ring(), List.of(), options);
-    try (Session session = Session.open(options.existing())) {
+    try (Session session = Session.open(options.existing(), Console::say)) {
       // The coordinator may be unreachable just because it lacks this file.
       RecordSync.refresh(session);
       Map<String, Object> result =

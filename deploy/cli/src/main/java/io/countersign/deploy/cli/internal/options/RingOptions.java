@@ -2,9 +2,14 @@ package io.countersign.deploy.cli.internal.options;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** Options that select a ring on this machine and the output format. */
@@ -75,6 +80,21 @@ public final class RingOptions {
 
   public boolean json() {
     return format == Format.json;
+  }
+
+  /** Prints a change's result if JSON was asked for, and returns its exit code. */
+  public int report(ChangeResult result) {
+    int exit = FailureHandler.exit(result.outcome()).code();
+    if (json()) {
+      Map<String, Object> view = new LinkedHashMap<>();
+      view.put("exit", exit);
+      view.put("record", result.record());
+      view.put("hash", result.hash());
+      view.put("behind", result.behind());
+      view.putAll(result.details());
+      Console.json(view);
+    }
+    return exit;
   }
 
   public Path home() {

@@ -107,7 +107,7 @@ public final class AddAgentCommand implements Callable<Integer> {
           "one name cannot be both added and revoked; for a new card, use 'countersign admin"
               + " replace-card'");
     }
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       Ring ring = updater.ring();
       List<String> leaving = new ArrayList<>(revoke);
       if (revokeMachines) {
@@ -125,13 +125,14 @@ public final class AddAgentCommand implements Callable<Integer> {
                       Console.say(
                           "next, where %s runs: countersign node configure %s --card FILE --pin-file FILE"
                               .formatted(host, host))));
-      return enrolment.enrol(
-          updater,
-          options,
-          paths,
-          files,
-          made,
-          String.join(", ", names) + (noKey ? " can be named for a key" : " can approve"));
+      return options.report(
+          enrolment.enrol(
+              updater,
+              options,
+              paths,
+              files,
+              made,
+              String.join(", ", names) + (noKey ? " can be named for a key" : " can approve")));
     }
   }
 

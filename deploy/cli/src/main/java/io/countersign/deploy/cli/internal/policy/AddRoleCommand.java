@@ -91,12 +91,13 @@ public final class AddRoleCommand implements Callable<Integer> {
       throw Names.mistake(
           "a role's name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'");
     }
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       List<String> people = people(updater.ring());
       RingChange made = change(updater, people);
       made.policy(
           policy -> policy.delegations(all -> all.with(new Delegations.Role(name, people))));
-      return updater.apply(current -> made, Names.listed(people) + " can act as " + name);
+      return options.report(
+          updater.apply(current -> made, Names.listed(people) + " can act as " + name));
     }
   }
 

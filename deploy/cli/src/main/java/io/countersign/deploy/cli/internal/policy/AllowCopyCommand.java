@@ -48,7 +48,7 @@ public final class AllowCopyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       Ring ring = updater.ring();
       Names.approver(ring, name);
       Names.party(ring, Role.AGENTS, node);
@@ -63,8 +63,9 @@ public final class AllowCopyCommand implements Callable<Integer> {
               .with(new Delegations.Service(node, service(now)));
       RingChange made = RingChange.of(ring);
       made.policy(policy -> policy.delegations(before -> wanted));
-      return updater.apply(
-          current -> made, "%s can run 'countersign card copy --to %s'".formatted(name, node));
+      return options.report(
+          updater.apply(
+              current -> made, "%s can run 'countersign card copy --to %s'".formatted(name, node)));
     }
   }
 

@@ -64,8 +64,8 @@ public final class CertificateCommand implements Callable<Integer> {
     OutputFile file =
         OutputFile.of(output, OutputFile.Existing.forced(force), List.of())
             .apartFromJson(options.json());
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
-      return updater.run(() -> issue(updater, Map.of(name, file)));
+    try (RingUpdater updater = change.open(options)) {
+      return options.report(updater.run(() -> issue(updater, Map.of(name, file))));
     }
   }
 

@@ -55,11 +55,13 @@ public final class ClassCommands {
               description = "The only keys that members may approve for; never the admin key.")
           List<String> keys)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
-      return updater.apply(
-          ring ->
-              PolicyChanges.addClass(ring, new AccessPolicy.LocalClass(name, device, quorum, keys)),
-          device + " manages the class " + name);
+    try (RingUpdater updater = change.open(options)) {
+      return options.report(
+          updater.apply(
+              ring ->
+                  PolicyChanges.addClass(
+                      ring, new AccessPolicy.LocalClass(name, device, quorum, keys)),
+              device + " manages the class " + name));
     }
   }
 
@@ -76,10 +78,11 @@ public final class ClassCommands {
       @Mixin ChangeOptions change,
       @Parameters(paramLabel = "NAME", description = "The class.") String name)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
-      return updater.apply(
-          ring -> PolicyChanges.removeClass(ring, name),
-          "there is no class '" + Name.printable(name) + "'");
+    try (RingUpdater updater = change.open(options)) {
+      return options.report(
+          updater.apply(
+              ring -> PolicyChanges.removeClass(ring, name),
+              "there is no class '" + Name.printable(name) + "'"));
     }
   }
 }

@@ -31,16 +31,18 @@ public final class EndDelegationCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change).revoking()) {
+    try (RingUpdater updater = change.open(options).revoking()) {
       String whole =
           id.matches("[0-9a-f]{64}")
               ? id
               : DelegationIds.one(id, updater.session().api().delegations(), DelegationView::id)
                   .id();
-      return updater.apply(
-          ring ->
-              RingChange.of(ring).policy(policy -> policy.delegations(all -> all.revoke(whole))),
-          "delegation " + whole + " is revoked");
+      return options.report(
+          updater.apply(
+              ring ->
+                  RingChange.of(ring)
+                      .policy(policy -> policy.delegations(all -> all.revoke(whole))),
+              "delegation " + whole + " is revoked"));
     }
   }
 }

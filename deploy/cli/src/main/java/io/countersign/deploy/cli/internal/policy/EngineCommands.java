@@ -59,7 +59,7 @@ public final class EngineCommands {
               description = "The domain, if the ring has several.")
           String domain)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       Services.Engine engine =
           new Services.Engine(
               name,
@@ -70,8 +70,10 @@ public final class EngineCommands {
       if (updater.ring().services().engine(name).filter(old -> !old.equals(engine)).isPresent()) {
         throw Names.refused("the ring has or had another engine " + name + ": choose another name");
       }
-      return updater.apply(
-          ring -> put(ring, engine), "the domain " + engine.domain() + " has the engine " + name);
+      return options.report(
+          updater.apply(
+              ring -> put(ring, engine),
+              "the domain " + engine.domain() + " has the engine " + name));
     }
   }
 
@@ -89,13 +91,14 @@ public final class EngineCommands {
       @Mixin ChangeOptions change,
       @Parameters(paramLabel = "NAME", description = "The engine.") String name)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       Services all = updater.ring().services();
       List<String> known = all.engines().stream().map(Services.Engine::name).toList();
       Services.Engine engine =
           all.engine(Names.one(updater.ring(), "engine", name, known)).orElseThrow();
-      return updater.apply(
-          ring -> put(ring, engine.removedNow()), "the engine " + name + " is removed");
+      return options.report(
+          updater.apply(
+              ring -> put(ring, engine.removedNow()), "the engine " + name + " is removed"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -70,7 +71,7 @@ final class EnrolmentOptions {
    *
    * @return the exit code
    */
-  int enrol(
+  ChangeResult enrol(
       RingUpdater updater,
       RingOptions options,
       List<Path> paths,

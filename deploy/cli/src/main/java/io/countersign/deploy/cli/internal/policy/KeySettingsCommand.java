@@ -57,17 +57,19 @@ public final class KeySettingsCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     PolicyChanges.Settings wanted =
         new PolicyChanges.Settings(selfApproval, veto, chained, ownerConsent);
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       if (wanted.isEmpty() && unlock.mode().isEmpty()) {
         Overview.of(updater.ring())
             .onlyKey(Names.key(updater.ring(), key).name())
             .print(options.json());
         return ExitCode.DONE.code();
       }
-      return updater.apply(
-          ring ->
-              unlock.addTo(PolicyChanges.settings(ring, key, wanted), Names.key(ring, key).name()),
-          "key " + key + " has these settings");
+      return options.report(
+          updater.apply(
+              ring ->
+                  unlock.addTo(
+                      PolicyChanges.settings(ring, key, wanted), Names.key(ring, key).name()),
+              "key " + key + " has these settings"));
     }
   }
 }

@@ -110,13 +110,14 @@ public final class LimitsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     LimitChange wanted = LimitChange.of(permit, exclude, bounds(), clear);
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       if (wanted.isEmpty()) {
         show(updater.ring());
         return ExitCode.DONE.code();
       }
-      return updater.apply(
-          ring -> wanted.of(ring, key), "the limits of key " + key + " are as asked");
+      return options.report(
+          updater.apply(
+              ring -> wanted.of(ring, key), "the limits of key " + key + " are as asked"));
     }
   }
 

@@ -65,10 +65,11 @@ public final class ManufacturerCommands {
     }
     AccessPolicy.Manufacturer entry =
         new AccessPolicy.Manufacturer(name, read.get(0).hex(), models(cards), models(devices));
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
-      return updater.apply(
-          ring -> PolicyChanges.addManufacturer(ring, entry),
-          "manufacturer " + name + " is approved");
+    try (RingUpdater updater = change.open(options)) {
+      return options.report(
+          updater.apply(
+              ring -> PolicyChanges.addManufacturer(ring, entry),
+              "manufacturer " + name + " is approved"));
     }
   }
 
@@ -86,10 +87,11 @@ public final class ManufacturerCommands {
       @Mixin ChangeOptions change,
       @Parameters(paramLabel = "NAME", description = "The manufacturer.") String name)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
-      return updater.apply(
-          ring -> PolicyChanges.removeManufacturer(ring, name),
-          "there is no manufacturer '" + Name.printable(name) + "'");
+    try (RingUpdater updater = change.open(options)) {
+      return options.report(
+          updater.apply(
+              ring -> PolicyChanges.removeManufacturer(ring, name),
+              "there is no manufacturer '" + Name.printable(name) + "'"));
     }
   }
 

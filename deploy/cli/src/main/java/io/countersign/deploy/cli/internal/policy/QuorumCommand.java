@@ -40,11 +40,13 @@ public final class QuorumCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
-      return updater.apply(
-          ring -> PolicyChanges.quorum(ring, key, quorum, devices),
-          "key %s needs %d approvals at %s"
-              .formatted(key, quorum, devices.isEmpty() ? "each device" : Names.listed(devices)));
+    try (RingUpdater updater = change.open(options)) {
+      return options.report(
+          updater.apply(
+              ring -> PolicyChanges.quorum(ring, key, quorum, devices),
+              "key %s needs %d approvals at %s"
+                  .formatted(
+                      key, quorum, devices.isEmpty() ? "each device" : Names.listed(devices))));
     }
   }
 }

@@ -41,10 +41,16 @@ public final class ReplaceCardCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Instant until = enrolment.until(Clock.systemUTC().instant());
     EnrolmentFile file = EnrolmentFile.read(path);
-    try (RingUpdater updater = RingUpdater.open(options, change).revoking()) {
+    try (RingUpdater updater = change.open(options).revoking()) {
       RingChange made = new ApproverChanges(updater.ring()).replaceCard(file, until).change();
-      return enrolment.enrol(
-          updater, options, List.of(path), List.of(file), made, file.name() + " has the new card");
+      return options.report(
+          enrolment.enrol(
+              updater,
+              options,
+              List.of(path),
+              List.of(file),
+              made,
+              file.name() + " has the new card"));
     }
   }
 }

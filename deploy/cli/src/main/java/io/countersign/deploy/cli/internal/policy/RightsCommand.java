@@ -65,7 +65,7 @@ public final class RightsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (RingUpdater updater = RingUpdater.open(options, change).revoking()) {
+    try (RingUpdater updater = change.open(options).revoking()) {
       boolean forApprover = !devices.isEmpty() || title.isPresent() || localClass.isPresent();
       boolean isRequester = isRequester(updater.ring());
       if (isRequester ? forApprover : person.isPresent()) {
@@ -80,12 +80,13 @@ public final class RightsCommand implements Callable<Integer> {
       }
       ApproverChanges.Post post =
           new ApproverChanges.Post(devices, keys, title, localClass, Optional.empty());
-      return updater.apply(
-          ring ->
-              isRequester
-                  ? PolicyChanges.requester(ring, name, keys, person)
-                  : new ApproverChanges(ring).rights(name, post).change(),
-          name + " has these rights");
+      return options.report(
+          updater.apply(
+              ring ->
+                  isRequester
+                      ? PolicyChanges.requester(ring, name, keys, person)
+                      : new ApproverChanges(ring).rights(name, post).change(),
+              name + " has these rights"));
     }
   }
 

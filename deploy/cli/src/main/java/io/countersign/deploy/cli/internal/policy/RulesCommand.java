@@ -42,15 +42,16 @@ public final class RulesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Optional<List<MachineRule>> rules = file.map(RulesFile::read);
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       if (rules.isEmpty()) {
         PolicyChanges.requireMachine(updater.ring(), machine);
         Overview.of(updater.ring()).only(machine).print(options.json());
         return ExitCode.DONE.code();
       }
-      return updater.apply(
-          ring -> PolicyChanges.rules(ring, machine, rules.get()),
-          machine + " approves by these rules");
+      return options.report(
+          updater.apply(
+              ring -> PolicyChanges.rules(ring, machine, rules.get()),
+              machine + " approves by these rules"));
     }
   }
 }

@@ -7,6 +7,7 @@ import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.licence.Bundle;
@@ -73,7 +74,7 @@ final class LatestCommand implements Callable<Integer> {
     Instant end = StatementJob.end(until);
     Path path = DocumentSource.filePath(file);
     try (Bundle bundle = Bundle.open(path);
-        Session session = Session.current(options.existing())) {
+        Session session = Session.current(options.existing(), Console::say)) {
       ExpiryNotice.print(session, options.existing());
       Ring.KeySet signer = key.one(session);
       Trust own = TrustCommand.trust(session, new LicenceKeyOption(), List.of());

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.release;
 
+import io.countersign.admin.AdminException;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.install.Unpacker;
@@ -29,7 +30,7 @@ final class PackageCheck {
     try {
       long most = Math.max(usual.bytes(), MOST_BYTES);
       contents = Unpacker.check(file, product, new Unpacker.Limits(most, usual.entries()));
-    } catch (CommandFailure refused) {
+    } catch (AdminException refused) {
       // The exit code of a refusal would say that the ring was asked.
       throw new CommandFailure(ExitCode.LOCAL, String.valueOf(refused.getMessage()));
     }

@@ -120,7 +120,7 @@ public final class ReleaseCommand implements Callable<Integer> {
     if (!FrozenSigning.isPending(target)) {
       target.requireReplaceable(content -> false);
     }
-    try (Session session = Session.current(options.existing());
+    try (Session session = Session.current(options.existing(), Console::say);
         InputFile input = InputFile.of(source)) {
       ExpiryNotice.print(session, options.existing());
       Ring.KeySet signer = key.one(session);

@@ -58,7 +58,7 @@ final class TrustCommand implements Callable<Integer> {
                 OutputFile.Existing.forced(force),
                 CommandInputs.of(options))
             .apartFromJson(options.json());
-    try (Session session = Session.current(options.existing())) {
+    try (Session session = Session.current(options.existing(), Console::say)) {
       Trust trust = trust(session, key, products);
       target.write(Octets.of(trust.encode().getBytes(StandardCharsets.UTF_8)));
       if (options.json()) {

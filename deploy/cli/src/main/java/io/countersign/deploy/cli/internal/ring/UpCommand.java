@@ -149,7 +149,7 @@ public final class UpCommand implements Callable<Integer> {
     if (!service) {
       return ExitCode.DONE.code();
     }
-    int exit = local.create(wait);
+    int exit = step.report(local.create(wait));
     if (exit == ExitCode.DONE.code()) {
       Console.say(
           "asking the ring to unseal the new service; after each later start, run 'countersign service unseal'");

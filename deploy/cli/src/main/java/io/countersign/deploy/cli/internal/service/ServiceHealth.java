@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.service;
 
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.AdminException;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.doctor.Diagnosis;
@@ -50,7 +50,7 @@ public final class ServiceHealth {
       return status.reason().isEmpty()
           ? finding(node, Verdict.GOOD, "serves applications")
           : finding(node, status.ready() ? Verdict.NOTE : Verdict.WRONG, status.reason());
-    } catch (CommandFailure | ConfigException | IOException e) {
+    } catch (AdminException | ConfigException | IOException e) {
       return finding(node, Verdict.AWAY, Causes.of(e));
     }
   }

@@ -1,9 +1,11 @@
 package io.countersign.deploy.cli.internal.service;
 
+import io.countersign.admin.AdminException;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.service.internal.admin.Calls;
 import io.countersign.service.internal.node.State;
 import io.countersign.service.internal.node.Status;
@@ -29,8 +31,8 @@ public final class Unsealing {
     while (true) {
       try {
         return exit(follow(ServiceTarget.named(node).connect(options), end)).code();
-      } catch (CommandFailure e) {
-        if (e.exit() != ExitCode.REMOTE || System.nanoTime() - end > 0) {
+      } catch (AdminException e) {
+        if (FailureHandler.exit(e) != ExitCode.REMOTE || System.nanoTime() - end > 0) {
           throw e;
         }
       }

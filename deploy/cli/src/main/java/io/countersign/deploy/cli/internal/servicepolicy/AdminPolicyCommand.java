@@ -4,6 +4,7 @@ import io.countersign.client.internal.Attachments;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -69,8 +70,8 @@ public final class AdminPolicyCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.LOCAL, "--show and --domain take no FILE: leave one out");
     }
     Optional<PolicyFile> wanted = file.map(PolicyFile::read);
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
-      return wanted.isPresent() ? propose(updater, wanted.get()) : print(updater);
+    try (RingUpdater updater = change.open(options)) {
+      return wanted.isPresent() ? options.report(propose(updater, wanted.get())) : print(updater);
     }
   }
 
@@ -96,7 +97,7 @@ public final class AdminPolicyCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  private static int propose(RingUpdater updater, PolicyFile wanted)
+  private static ChangeResult propose(RingUpdater updater, PolicyFile wanted)
       throws IOException, InterruptedException {
     Policy policy = wanted.policy();
     Ring ring = updater.ring();

@@ -1,31 +1,22 @@
 package io.countersign.deploy.cli.internal.session;
 
+import io.countersign.client.Outcome;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.SigningOutcome;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Maps the outcome of a signing request to an exit code and a message. */
 public final class Outcomes {
   private Outcomes() {}
 
   public static ExitCode exit(SigningOutcome outcome) {
-    if (outcome instanceof SigningOutcome.Signed) {
-      return ExitCode.DONE;
-    }
-    if (outcome instanceof SigningOutcome.Pending) {
-      return ExitCode.PENDING;
-    }
-    if (outcome instanceof SigningOutcome.CannotSucceed) {
-      return ExitCode.CANNOT_SUCCEED;
-    }
-    if (outcome instanceof SigningOutcome.Refused) {
-      return ExitCode.REFUSED;
-    }
-    return ExitCode.INTEGRITY;
+    return FailureHandler.exit(RequestOutcomes.of(outcome));
   }
 
   /**
@@ -59,26 +50,11 @@ public final class Outcomes {
   }
 
   public static String sentence(RequestView view, ExitCode exit, String document) {
-    String id = "request " + view.id();
-    return switch (exit) {
-      case DONE ->
-          document
-              + " is signed with key "
-              + view.key()
-              + ", "
-              + view.mode()
-              + ", by "
-              + String.join(", ", view.signers());
-      case PENDING ->
-          id + " is accepted and waits: " + view.missing() + ". Run the same command again later";
-      case CANNOT_SUCCEED ->
-          id
-              + " cannot be signed as things stand: "
-              + view.missing()
-              + ". It stays open and is signed when they return; run the same command again then";
-      case REFUSED -> id + " is " + view.state() + ": " + view.reason();
-      default ->
-          id + ": the coordinator's answer is not a signature of " + document + "; do not trust it";
-    };
+    Outcome outcome =
+        Stream.of(Outcome.values())
+            .filter(one -> FailureHandler.exit(one) == exit)
+            .findFirst()
+            .orElse(Outcome.WRONG_SIGNATURE);
+    return RequestOutcomes.sentence(view, outcome, document);
   }
 }

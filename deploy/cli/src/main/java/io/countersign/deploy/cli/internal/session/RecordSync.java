@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.session;
 
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.text.Causes;
@@ -58,9 +57,11 @@ public final class RecordSync {
     try {
       session.keys().records().keep(next);
     } catch (IOException e) {
-      Console.say(
-          "record %s of the ring cannot be stored and will be fetched again next time: %s"
-              .formatted(next.sequence(), Causes.of(e)));
+      session
+          .listener()
+          .progress(
+              "record %s of the ring cannot be stored and will be fetched again next time: %s"
+                  .formatted(next.sequence(), Causes.of(e)));
     }
   }
 

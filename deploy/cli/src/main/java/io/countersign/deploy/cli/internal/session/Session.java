@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.session;
 
+import io.countersign.admin.Listener;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -26,23 +27,34 @@ public final class Session implements AutoCloseable {
   private final NodeKeys keys;
   private final ApiClient api;
   private final Clock clock;
+  private final Listener listener;
   private @Nullable RingAccess access;
 
-  private Session(ClientConfig config, NodeKeys keys, Clock clock) {
+  private Session(ClientConfig config, NodeKeys keys, Clock clock, Listener listener) {
+    this.listener = listener;
     this.config = config;
     this.keys = keys;
     this.clock = clock;
     this.api = new ApiClient(config, keys, clock);
   }
 
+  /** Opens a session that reports no progress. */
   public static Session open(RingFolder folder) {
+    return open(folder, Listener.SILENT);
+  }
+
+  public static Session open(RingFolder folder, Listener listener) {
     Clock clock = Clock.systemUTC();
     ClientConfig config = NodeConfigReader.readClient(folder.clientConfig());
-    return new Session(config, NodeKeys.open(config.sources(), clock), clock);
+    return new Session(config, NodeKeys.open(config.sources(), clock), clock, listener);
   }
 
   public ClientConfig config() {
     return config;
+  }
+
+  public Listener listener() {
+    return listener;
   }
 
   public ApiClient api() {
@@ -63,8 +75,8 @@ public final class Session implements AutoCloseable {
   }
 
   /** Opens a session whose configuration records are current. */
-  public static Session current(RingFolder folder) throws InterruptedException {
-    Session session = open(folder);
+  public static Session current(RingFolder folder, Listener listener) throws InterruptedException {
+    Session session = open(folder, listener);
     boolean ready = false;
     try {
       RecordSync.refresh(session);

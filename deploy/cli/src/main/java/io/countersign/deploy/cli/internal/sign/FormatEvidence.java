@@ -1,11 +1,13 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.AdminException;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceLimits;
 import io.countersign.protocol.evidence.Ring;
@@ -36,15 +38,16 @@ record FormatEvidence(String sentence, EvidenceReport report) {
       FormatVerifier verifier, Optional<Path> document, EvidenceFile evidence, Octets pin)
       throws IOException {
     WithEvidence format = supported(verifier.format());
-    CommandFailure failure = new CommandFailure(ExitCode.BAD_SIGNATURE, "it holds no signature");
+    AdminException failure = new CommandFailure(ExitCode.BAD_SIGNATURE, "it holds no signature");
     for (WithEvidence.SignedBytes one : format.signedBytes(verifier.signature())) {
       EvidenceReport report;
       try {
         report = report(evidence, pin, one);
-      } catch (CommandFailure e) {
+      } catch (AdminException e) {
         // A signature by another key says least about this evidence.
         failure =
-            failure.exit() == ExitCode.BAD_SIGNATURE || e.exit() != ExitCode.WRONG_KEY
+            FailureHandler.exit(failure) == ExitCode.BAD_SIGNATURE
+                    || FailureHandler.exit(e) != ExitCode.WRONG_KEY
                 ? e
                 : failure;
         continue;

@@ -90,7 +90,9 @@ final class PublicKeyCommand implements Callable<Integer> {
           ExitCode.LOCAL, "DER is binary and is not written to a terminal: use --output FILE");
     }
     try (Session session =
-        openPgp ? Session.current(options.existing()) : Session.open(options.existing())) {
+        openPgp
+            ? Session.current(options.existing(), Console::say)
+            : Session.open(options.existing())) {
       Ring.KeySet key = session.key(name);
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("key", name);

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.AdminException;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.SigningOptions;
@@ -183,7 +184,7 @@ final class SeveralFiles {
           done ? job.target().signature().toString() : "",
           job.target().evidence().filter(file -> done).map(OutputFile::toString).orElse(""),
           Outcomes.sentence(outcome.view(), exit, job.name()));
-    } catch (IOException | CommandFailure | FormatException | ClientException | ApiException e) {
+    } catch (IOException | AdminException | FormatException | ClientException | ApiException e) {
       return new FileResult(
           job.name(), FailureHandler.exit(e).code(), "", "", "", FailureHandler.sentence(e));
     }

@@ -145,7 +145,7 @@ public final class SignCommand implements Callable<Integer> {
     List<DocumentSource> sources =
         files.size() < 2 ? List.of(source) : files.stream().map(DocumentSource::new).toList();
     List<SignatureOutput> targets = targets(sources, format);
-    try (Session session = Session.current(options.existing())) {
+    try (Session session = Session.current(options.existing(), Console::say)) {
       ExpiryNotice.print(session, options.existing());
       Ring.KeySet keySet = session.signingKey(key);
       if (sources.size() > 1) {
@@ -278,7 +278,7 @@ public final class SignCommand implements Callable<Integer> {
             force,
             CommandInputs.of(options, source.path()));
     target.signature().apartFromJson(options.json());
-    try (Session session = Session.open(options.existing())) {
+    try (Session session = Session.open(options.existing(), Console::say)) {
       RecordSync.refresh(session);
       ExpiryNotice.print(session, options.existing());
       Ring.KeySet keySet = session.signingKey(key);

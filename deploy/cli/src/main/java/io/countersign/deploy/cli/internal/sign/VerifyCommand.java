@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.AdminException;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.cli.CommandFailure;
@@ -186,7 +187,7 @@ public final class VerifyCommand implements Callable<Integer> {
       return report(ExitCode.DONE, verifier.verify(document, givenKey(), parameters));
     } catch (FormatException e) {
       return reported(new CommandFailure(FailureHandler.exit(e), String.valueOf(e.getMessage())));
-    } catch (CommandFailure refused) {
+    } catch (AdminException refused) {
       return reported(refused);
     }
   }
@@ -209,7 +210,7 @@ public final class VerifyCommand implements Callable<Integer> {
           ExitCode.DONE,
           "good " + found.findings().request().alg() + " signature",
           Optional.of(found));
-    } catch (CommandFailure refused) {
+    } catch (AdminException refused) {
       return reported(refused);
     }
   }
@@ -227,7 +228,7 @@ public final class VerifyCommand implements Callable<Integer> {
       PlainSignature signature = new PlainSignature(givenKey(), bytes.toByteArray());
       Optional<String> algorithm = signature.verify(document);
       return algorithm.isPresent() ? good(algorithm.get()) : bad(signature);
-    } catch (CommandFailure refused) {
+    } catch (AdminException refused) {
       return reported(refused);
     }
   }
@@ -248,11 +249,11 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   /** Prints a failed verification as the command's result. Local errors are rethrown. */
-  private int reported(CommandFailure refused) {
-    if (refused.exit() == ExitCode.LOCAL) {
+  private int reported(AdminException refused) {
+    if (FailureHandler.exit(refused) == ExitCode.LOCAL) {
       throw refused;
     }
-    return report(refused.exit(), String.valueOf(refused.getMessage()));
+    return report(FailureHandler.exit(refused), String.valueOf(refused.getMessage()));
   }
 
   private int report(ExitCode exit, String sentence) {

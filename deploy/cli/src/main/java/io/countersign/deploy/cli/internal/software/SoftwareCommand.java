@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.software;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.install.Unpacker;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -91,20 +92,21 @@ public final class SoftwareCommand implements Callable<Integer> {
       // People are not asked for a build that 'node update' would refuse to unpack.
       Unpacker.check(tarball, "tarball", Unpacker.Limits.forPackage(build.size()));
     }
-    try (RingUpdater updater = RingUpdater.open(options, change)) {
+    try (RingUpdater updater = change.open(options)) {
       Software now = updater.ring().software();
       RunningBuilds running =
           RunningBuilds.survey(updater.session(), updater.folder(), coordinator -> true);
       if (build != null) {
-        return propose(updater, build, running);
+        return options.report(propose(updater, build, running));
       }
       if (finish) {
         Software next = SoftwareChange.finish(now, running, force);
-        return apply(
-            updater,
-            next,
-            running,
-            "only version " + next.builds().get(0).version() + " is allowed");
+        return options.report(
+            apply(
+                updater,
+                next,
+                running,
+                "only version " + next.builds().get(0).version() + " is allowed"));
       }
       List<String> lines =
           new ArrayList<>(
@@ -116,7 +118,7 @@ public final class SoftwareCommand implements Callable<Integer> {
     }
   }
 
-  private int propose(RingUpdater updater, Software.Build build, RunningBuilds reported)
+  private ChangeResult propose(RingUpdater updater, Software.Build build, RunningBuilds reported)
       throws IOException, InterruptedException {
     Software now = updater.ring().software();
     if (!allowOlder) {
@@ -136,7 +138,8 @@ public final class SoftwareCommand implements Callable<Integer> {
             .formatted(build.version()));
   }
 
-  private static int apply(RingUpdater updater, Software next, RunningBuilds running, String done)
+  private static ChangeResult apply(
+      RingUpdater updater, Software next, RunningBuilds running, String done)
       throws IOException, InterruptedException {
     SoftwareChange.requireSigners(updater.ring(), next, running);
     List<String> atRisk =

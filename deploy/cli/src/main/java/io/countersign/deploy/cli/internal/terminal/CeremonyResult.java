@@ -2,10 +2,7 @@ package io.countersign.deploy.cli.internal.terminal;
 
 import io.countersign.deploy.ceremony.Records;
 import io.countersign.deploy.ceremony.RoomScript;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import java.nio.file.Path;
@@ -13,13 +10,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
-/** Reports the success or failure of a ceremony. */
+/** Reports the success of a ceremony. */
 public final class CeremonyResult {
-  /** Check codes that mean a person stopped the ceremony on purpose. */
-  private static final Set<String> WANTED = Set.of("ceremony:aborted", "ceremony:declined");
 
   private CeremonyResult() {}
 
@@ -56,19 +49,5 @@ public final class CeremonyResult {
               + Records.connection(home, plan));
     }
     return lines;
-  }
-
-  /**
-   * Fails the command if the ceremony failed.
-   *
-   * @throws CommandFailure naming the party at fault
-   */
-  public static void require(Optional<Fault> fault) {
-    if (fault.isPresent()) {
-      boolean wanted = WANTED.contains(fault.get().check());
-      throw new CommandFailure(
-          wanted ? ExitCode.REFUSED : ExitCode.INTEGRITY,
-          "the ceremony has stopped, and its keys are destroyed: " + fault.get());
-    }
   }
 }

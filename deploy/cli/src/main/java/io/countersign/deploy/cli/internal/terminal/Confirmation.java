@@ -1,7 +1,9 @@
 package io.countersign.deploy.cli.internal.terminal;
 
+import io.countersign.admin.Listener;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,15 +43,30 @@ public final class Confirmation {
    * @throws CommandFailure if the answer is not yes
    */
   public void require(List<String> consequences, boolean nonInteractive) {
-    consequences.forEach(Console::say);
-    if (yes || nonInteractive || terminal.isEmpty()) {
-      return;
+    if (!listener(nonInteractive).confirm(consequences)) {
+      throw new CommandFailure(ExitCode.LOCAL, RingUpdater.NOT_CONFIRMED);
     }
-    String answer = terminal.get().ask("Continue? [y/N] ");
-    if (answer == null || !Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "not confirmed, so nothing was changed: answer yes, or add --yes");
-    }
+  }
+
+  /** Returns a listener that prints to standard error, and asks as {@link #require} does. */
+  public Listener listener(boolean nonInteractive) {
+    return new Listener() {
+      @Override
+      public void progress(String line) {
+        Console.say(line);
+      }
+
+      @Override
+      public boolean confirm(List<String> consequences) {
+        consequences.forEach(Console::say);
+        if (yes || nonInteractive || terminal.isEmpty()) {
+          return true;
+        }
+        String answer = terminal.get().ask("Continue? [y/N] ");
+        return answer != null
+            && Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT));
+      }
+    };
   }
 
   @SuppressWarnings("SystemConsoleNull") // isTerminal covers the newer Java releases.

@@ -1,8 +1,10 @@
 package io.countersign.deploy.cli.internal.terminal;
 
+import io.countersign.admin.AdminException;
 import io.countersign.agent.CardException;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
+import io.countersign.client.Outcome;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.ApiException;
@@ -94,10 +96,29 @@ public final class FailureHandler
         || (at >= 0 && at + 1 < arguments.size() && arguments.get(at + 1).equalsIgnoreCase("json"));
   }
 
+  public static ExitCode exit(Outcome outcome) {
+    return switch (outcome) {
+      case DONE -> ExitCode.DONE;
+      case PENDING -> ExitCode.PENDING;
+      case REFUSED -> ExitCode.REFUSED;
+      case CANNOT_SUCCEED -> ExitCode.CANNOT_SUCCEED;
+      case WRONG_SIGNATURE -> ExitCode.INTEGRITY;
+    };
+  }
+
   /** Returns the exit code that a failure ends a command with. */
   public static ExitCode exit(Throwable failure) {
     if (failure instanceof CommandFailure known) {
       return known.exit();
+    }
+    if (failure instanceof AdminException known) {
+      return switch (known.reason()) {
+        case LOCAL -> ExitCode.LOCAL;
+        case REMOTE -> ExitCode.REMOTE;
+        case REFUSED -> ExitCode.REFUSED;
+        case CANNOT_SUCCEED -> ExitCode.CANNOT_SUCCEED;
+        case INTEGRITY -> ExitCode.INTEGRITY;
+      };
     }
     if (failure instanceof CardException
         && failure.getCause() instanceof IOException lost
@@ -145,7 +166,7 @@ public final class FailureHandler
       return "interrupted";
     }
     boolean ours =
-        failure instanceof CommandFailure
+        failure instanceof AdminException
             || failure instanceof ApiException
             || failure instanceof ClientException
             || failure instanceof FormatException

@@ -105,7 +105,7 @@ final class ServeCommand implements Callable<Integer> {
         CertificateReader.read(certificate).stream()
             .map(der -> RecordKeys.certificate(key, der.hex()))
             .toList();
-    try (Session session = Session.current(options.existing())) {
+    try (Session session = Session.current(options.existing(), Console::say)) {
       Ring.KeySet keySet = session.signingKey(key);
       RingStamper stamper = new RingStamper(session.access(), key, grant, wait);
       TimeStampAuthority authority =

@@ -59,7 +59,7 @@ public final class UnlockCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (Session session = Session.open(options.existing())) {
+    try (Session session = Session.open(options.existing(), Console::say)) {
       RecordSync.refresh(session);
       key = session.key(key).name();
       LocksView locks = await(session, LockState.LOCKING, LOCKING);

@@ -97,7 +97,7 @@ public final class UpdateCommand implements Callable<Integer> {
     try (ProcessLock lock =
             ProcessLock.tryAcquire(store.path().resolve("lock"))
                 .orElseThrow(() -> local("another 'node update' is running here: wait for it"));
-        Session session = Session.current(folder)) {
+        Session session = Session.current(folder, Console::say)) {
       Software.Build build =
           session
               .ring()

@@ -3,8 +3,8 @@ package io.countersign.deploy.cli.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.AdminException;
 import io.countersign.agent.ApproverCard;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.PassphraseSource;
@@ -184,7 +184,7 @@ class BackupTest {
         Files.write(path, content);
         assertThatThrownBy(() -> BackupFile.read(path).verify(ring))
             .as("at " + at)
-            .isInstanceOf(CommandFailure.class);
+            .isInstanceOf(AdminException.class);
       }
     }
   }

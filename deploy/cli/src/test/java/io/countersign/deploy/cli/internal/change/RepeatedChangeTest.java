@@ -21,9 +21,9 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** A command that is run again, days later, finds the record that it began. */
 class RepeatedChangeTest {
@@ -100,7 +100,7 @@ class RepeatedChangeTest {
 
   @Test
   void peopleGetDaysToApprove() {
-    ChangeOptions plain = CommandLine.populateCommand(new ChangeOptions());
+    ChangeSettings plain = ChangeSettings.waiting(Duration.ofMinutes(5));
     assertThat(plain.validity(ring)).isEqualTo(Duration.ofHours(1));
     Configuration before = ring.configuration();
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
@@ -108,7 +108,7 @@ class RepeatedChangeTest {
     assertThat(plain.validity(ring)).isEqualTo(Duration.ofDays(4));
     assertThatThrownBy(
             () ->
-                CommandLine.populateCommand(new ChangeOptions(), "--valid-for", "8d")
+                new ChangeSettings(Duration.ZERO, Optional.of(Duration.ofDays(8)), false, false)
                     .validity(ring))
         .hasMessageContaining("7d");
     assertThat(ChangeSummary.lines(before, ring.configuration()))

@@ -3,7 +3,7 @@ package io.countersign.deploy.cli.internal.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.AdminException;
 import io.countersign.deploy.cli.internal.file.OutputFile.Existing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -199,7 +199,7 @@ class OutputFileTest {
 
   private static void assertRefused(String name, String message) {
     assertThatThrownBy(() -> OutputFile.of(name, Existing.REPLACE, List.of()))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageContaining(message)
         .hasMessageNotContaining(".countersign-");
   }

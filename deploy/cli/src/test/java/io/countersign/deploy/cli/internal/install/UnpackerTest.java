@@ -11,7 +11,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.AdminException;
 import io.countersign.deploy.cli.internal.install.Archives.Entry;
 import java.io.IOException;
 import java.net.URI;
@@ -353,7 +353,7 @@ class UnpackerTest {
 
   private void refuses(String cause, byte[] archive) {
     assertThatThrownBy(() -> unpack(archive))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageContaining(cause);
     assertThatThrownBy(
             () -> Unpacker.check(Files.write(directory.resolve("only"), archive), "single", LIMITS))

@@ -3,8 +3,8 @@ package io.countersign.deploy.cli.internal.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.AdminException;
 import io.countersign.coordinator.StatusView;
-import io.countersign.deploy.cli.CommandFailure;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -35,7 +35,7 @@ class ReadinessTest {
   @Test
   void givesThatUpEarlyAndSaysWhereToStartIt() {
     assertThatThrownBy(() -> await(false, Duration.ZERO, status("up", "down")))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageContaining("without a directory in this home: fern. Start each on its own");
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
+import io.countersign.admin.AdminException;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -55,7 +56,7 @@ class RingStartTest {
                           return STATUS;
                         },
                         LONG))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageContaining("amber")
         .asInstanceOf(type(CommandFailure.class))
         .extracting(CommandFailure::exit)
@@ -100,7 +101,7 @@ class RingStartTest {
                           return STATUS;
                         },
                         LONG))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageContaining("countersign node start coordinator");
   }
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.AdminException;
 import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -95,7 +95,7 @@ class TarballTest {
     for (var bad : causes.entrySet()) {
       Path file = release(bad.getKey());
       assertThatThrownBy(() -> Tarball.read(file))
-          .isInstanceOf(CommandFailure.class)
+          .isInstanceOf(AdminException.class)
           .hasMessageContaining(bad.getValue());
     }
   }

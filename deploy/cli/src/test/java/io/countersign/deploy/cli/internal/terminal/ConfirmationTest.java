@@ -3,7 +3,7 @@ package io.countersign.deploy.cli.internal.terminal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.AdminException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +37,7 @@ class ConfirmationTest {
   @ValueSource(strings = {"", "n", "yes?"})
   void stopsAfterAnyOtherAnswer(String answer) {
     assertThatThrownBy(() -> answering(answer).require(List.of(), false))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageContaining("nothing was changed");
   }
 
