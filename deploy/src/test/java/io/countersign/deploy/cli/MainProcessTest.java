@@ -2,7 +2,7 @@ package io.countersign.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.deploy.cli.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.deploy.local.JavaCommand;
 import java.io.File;
 import java.nio.charset.StandardCharsets;

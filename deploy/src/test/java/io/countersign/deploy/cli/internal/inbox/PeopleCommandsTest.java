@@ -2,10 +2,10 @@ package io.countersign.deploy.cli.internal.inbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.ceremony.TestRing;
 import io.countersign.deploy.cli.CountersignCommand;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.Requests;

@@ -3,10 +3,10 @@ package io.countersign.deploy.cli.internal.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.TestRing;
 import io.countersign.deploy.cli.internal.admin.GuardOptions;
 import io.countersign.deploy.cli.internal.demo.DemoProcesses;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.internal.ErasingNotice;

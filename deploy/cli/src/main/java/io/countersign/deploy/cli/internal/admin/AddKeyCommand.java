@@ -1,17 +1,17 @@
 package io.countersign.deploy.cli.internal.admin;
 
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.KeyDealing;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.ceremony.PlanOutput;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.ChangeResult;
-import io.countersign.deploy.cli.internal.change.KeyDealing;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.UnlockOption;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.protocol.ceremony.Outcome;

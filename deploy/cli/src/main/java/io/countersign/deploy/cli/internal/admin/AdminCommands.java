@@ -1,11 +1,13 @@
 package io.countersign.deploy.cli.internal.admin;
 
+import io.countersign.admin.internal.change.RecordDelivery;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.Changes;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.FormatsCommand;
-import io.countersign.deploy.cli.internal.change.RecordDelivery;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.device.AddDeviceCommand;
 import io.countersign.deploy.cli.internal.device.RefreshCommand;
 import io.countersign.deploy.cli.internal.device.RemoveDeviceCommand;
@@ -36,7 +38,6 @@ import io.countersign.deploy.cli.internal.policy.ReplaceCardCommand;
 import io.countersign.deploy.cli.internal.policy.RightsCommand;
 import io.countersign.deploy.cli.internal.policy.RulesCommand;
 import io.countersign.deploy.cli.internal.servicepolicy.AdminPolicyCommand;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.software.SoftwareCommand;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.TextFile;

@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.admin;
 
-import io.countersign.deploy.cli.internal.change.RecordDelivery;
-import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.admin.internal.change.RecordDelivery;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.doctor.internal.ExpiryWarnings;

@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.admin;
 
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.change.WaitingNote;
+import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
-import io.countersign.deploy.cli.internal.change.WaitingNote;
-import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Services;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.admin;
 
+import io.countersign.admin.internal.policy.GuardChangeText;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;

@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.admin;
 
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.change.Signatures;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
-import io.countersign.deploy.cli.internal.change.Signatures;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;

@@ -1,14 +1,17 @@
 package io.countersign.deploy.cli.internal.admin;
 
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.change.WaitingNote;
+import io.countersign.admin.internal.policy.Changes;
+import io.countersign.admin.internal.renewal.LocalParties;
+import io.countersign.admin.internal.renewal.RingRenewal;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.ChangeResult;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
-import io.countersign.deploy.cli.internal.change.WaitingNote;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.local.RenewedTls;

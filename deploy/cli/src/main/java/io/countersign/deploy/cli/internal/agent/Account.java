@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.agent;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.agent.internal.console.ConsoleFolder;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.internal.member.ConsoleNodes;
-import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Name;
@@ -66,7 +66,7 @@ record Account(ConsoleNodes.Node node, Ring ring, ConsoleFolder.Entry entry) {
     return found.stream().findFirst().orElseThrow(() -> unknown(name));
   }
 
-  static CommandFailure unknown(String name) {
+  static AdminException unknown(String name) {
     return Names.mistake(
         "'%s' has not enrolled at a console on this machine: see 'countersign agent list'"
             .formatted(Name.printable(name)));

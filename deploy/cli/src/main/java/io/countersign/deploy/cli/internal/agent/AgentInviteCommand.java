@@ -1,11 +1,12 @@
 package io.countersign.deploy.cli.internal.agent;
 
+import io.countersign.admin.internal.agent.Placement;
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.member.ConsoleNodes;
 import io.countersign.deploy.cli.internal.member.InvitationTerm;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.protocol.evidence.Ring;

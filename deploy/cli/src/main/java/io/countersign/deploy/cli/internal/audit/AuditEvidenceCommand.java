@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.audit;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -9,7 +10,6 @@ import io.countersign.deploy.cli.internal.file.EvidenceFiles;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.review.internal.EvidenceText;

@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli.internal.backup;
 
+import io.countersign.admin.internal.backup.BackupHeader;
+import io.countersign.admin.internal.backup.Chunks;
+import io.countersign.admin.internal.backup.Frames;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.engine.IdentitySigner;

@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.backup;
 
+import io.countersign.admin.internal.backup.BackupHeader;
+import io.countersign.admin.internal.backup.Box;
 import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.backup;
 
+import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.SatelliteClient;

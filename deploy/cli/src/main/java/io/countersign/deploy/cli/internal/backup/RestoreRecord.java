@@ -1,11 +1,13 @@
 package io.countersign.deploy.cli.internal.backup;
 
+import io.countersign.admin.internal.backup.RefreshChoice;
+import io.countersign.admin.internal.backup.Ticket;
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.device.Follower;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.ChangeResult;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
-import io.countersign.deploy.cli.internal.device.Follower;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;

@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli.internal.backup;
 
+import io.countersign.admin.internal.backup.Archive;
+import io.countersign.admin.internal.backup.Parties;
+import io.countersign.admin.internal.backup.Ticket;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;

@@ -1,5 +1,10 @@
 package io.countersign.deploy.cli.internal.backup;
 
+import io.countersign.admin.internal.backup.Archive;
+import io.countersign.admin.internal.backup.BackupHeader;
+import io.countersign.admin.internal.backup.Parties;
+import io.countersign.admin.internal.backup.PartyContent;
+import io.countersign.admin.internal.backup.ShareCheck;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;

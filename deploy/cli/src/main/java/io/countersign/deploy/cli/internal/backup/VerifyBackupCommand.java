@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.backup;
 
+import io.countersign.admin.internal.backup.Archive;
+import io.countersign.admin.internal.backup.ShareCheck;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

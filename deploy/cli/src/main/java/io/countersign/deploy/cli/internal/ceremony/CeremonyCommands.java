@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.change.CeremonyFailure;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.DealingProcess;
 import io.countersign.deploy.ceremony.PlanFile;
@@ -9,7 +10,6 @@ import io.countersign.deploy.ceremony.TableRun;
 import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.change.CeremonyFailure;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.change.CeremonyFailure;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.Rehearsal;
 import io.countersign.deploy.ceremony.RingTrial;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.change.CeremonyFailure;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.ceremony.Plan;

@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.change.CeremonyFailure;
 import io.countersign.deploy.ceremony.BroughtKeys;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.LocalCeremony;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.change.CeremonyFailure;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.CeremonyResult;

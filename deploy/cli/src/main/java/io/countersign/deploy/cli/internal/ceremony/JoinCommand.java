@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.change.CeremonyFailure;
 import io.countersign.deploy.ceremony.BroughtKeys;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.DealingProcess;
@@ -12,7 +13,6 @@ import io.countersign.deploy.ceremony.SeatProcess;
 import io.countersign.deploy.ceremony.TypedAnswer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.change.CeremonyFailure;
 import io.countersign.deploy.cli.internal.member.DeviceJoin;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

@@ -1,10 +1,11 @@
 package io.countersign.deploy.cli.internal.change;
 
+import io.countersign.admin.internal.change.RecordReaders;
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.RecordSync;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;

@@ -1,16 +1,16 @@
 package io.countersign.deploy.cli.internal.demo;
 
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.PersonChange;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.ChangeResult;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.console.ConsoleNode;
 import io.countersign.deploy.cli.internal.member.ConsoleNodes;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.policy.PersonChange;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.cli.internal.terminal.WordsPrompt;

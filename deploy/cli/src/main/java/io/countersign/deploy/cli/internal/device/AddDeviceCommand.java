@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.device;
 
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.device;
 
-import io.countersign.deploy.cli.internal.member.NewDevice;
-import io.countersign.deploy.cli.internal.policy.Names;
+import io.countersign.admin.internal.member.NewDevice;
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.device;
 
+import io.countersign.admin.internal.member.NewDevice;
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.member.NewDevice;
-import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.KeyRecord;

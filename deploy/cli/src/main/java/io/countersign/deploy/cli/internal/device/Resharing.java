@@ -1,13 +1,15 @@
 package io.countersign.deploy.cli.internal.device;
 
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.device.Follower;
+import io.countersign.admin.internal.device.MadeHere;
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.coordinator.StatusView;
-import io.countersign.deploy.cli.internal.change.ChangeResult;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
 import io.countersign.deploy.cli.internal.member.LocalDevices;
 import io.countersign.deploy.cli.internal.member.RemoteDevices;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.protocol.evidence.Ring;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.file;
 
+import io.countersign.admin.internal.file.Streams;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.Document;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.file;
 
+import io.countersign.admin.internal.file.Streams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.grant;
 
+import io.countersign.admin.internal.session.RequestProgress;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Grants;
 import io.countersign.client.internal.Submitter;
@@ -10,8 +12,6 @@ import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.session.Outcomes;
-import io.countersign.deploy.cli.internal.session.RequestProgress;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;

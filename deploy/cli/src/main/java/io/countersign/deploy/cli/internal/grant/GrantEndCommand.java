@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.grant;
 
+import io.countersign.admin.internal.session.RequestIds;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Grants;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;
-import io.countersign.deploy.cli.internal.session.RequestIds;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.util.concurrent.Callable;

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.grant;
 
+import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Grants;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.time.Instant;
 import java.util.List;

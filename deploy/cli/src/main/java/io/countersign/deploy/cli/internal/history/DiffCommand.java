@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.admin.internal.inbox.PolicyTexts;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.inbox.ApproverOptions;
-import io.countersign.deploy.cli.internal.inbox.PolicyTexts;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.Change;
 import io.countersign.deploy.review.internal.ConfigurationDiff;

@@ -1,6 +1,9 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.RequestIds;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.delegation.Authority;
@@ -8,9 +11,6 @@ import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.session.RecordSync;
-import io.countersign.deploy.cli.internal.session.RequestIds;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Inbox;

@@ -1,11 +1,12 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.inbox.PolicyTexts;
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.agent.ApproverCard;
 import io.countersign.client.internal.Attachments;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.RecordSync;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Inbox;
 import io.countersign.deploy.client.internal.CardConnection;

@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.session.DelegationText;
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.session.DelegationText;
-import io.countersign.deploy.cli.internal.session.RecordSync;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.inbox.PolicyTexts;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;

@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.OutputFile;
-import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.SafeText;

@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.rehearsal.Finding;
 import io.countersign.deploy.cli.internal.rehearsal.Rehearsal;
-import io.countersign.deploy.cli.internal.session.RecordSync;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.rehearsal.Answer;

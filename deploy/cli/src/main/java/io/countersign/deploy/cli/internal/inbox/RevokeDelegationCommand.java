@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.session.DelegationIds;
 import io.countersign.agent.ApproverCard;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.session.DelegationIds;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.internal.NodeRevocation;
 import io.countersign.protocol.evidence.Ring;

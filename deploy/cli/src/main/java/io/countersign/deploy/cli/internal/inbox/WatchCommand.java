@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.session.RequestIds;
+import io.countersign.admin.internal.session.RequestProgress;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
-import io.countersign.deploy.cli.internal.session.RequestIds;
-import io.countersign.deploy.cli.internal.session.RequestProgress;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import java.time.Clock;

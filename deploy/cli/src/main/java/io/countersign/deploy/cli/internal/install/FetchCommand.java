@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.install;
 
+import io.countersign.admin.internal.install.Unpacker;
 import io.countersign.client.internal.link.JoseSuite;
 import io.countersign.client.internal.link.PartialBundle;
 import io.countersign.client.internal.link.Terminal;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.install;
 
+import io.countersign.admin.internal.install.Unpacker;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.install.VersionedDirectory.State;

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.protocol.evidence.GuardPolicy;

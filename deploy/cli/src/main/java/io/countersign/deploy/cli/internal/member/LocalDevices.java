@@ -1,8 +1,10 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.member.MachineCards;
+import io.countersign.admin.internal.member.NewDevice;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.EnrolmentFile;

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.client.internal.Attachments;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.ChangeResult;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.PrivateFiles;

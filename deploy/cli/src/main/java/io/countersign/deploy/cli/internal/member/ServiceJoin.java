@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.KeyDealing;
+import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.change.ChangeResult;
-import io.countersign.deploy.cli.internal.change.KeyDealing;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Purposes;

@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.config.internal.TextFile;

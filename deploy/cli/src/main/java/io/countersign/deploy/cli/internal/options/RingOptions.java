@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.options;
 
+import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.change.ChangeResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.local.RingFolder;

@@ -1,7 +1,9 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.ApproverChanges;
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.RulesFile;

@@ -1,10 +1,12 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.ApproverChanges;
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.agent.internal.delegation.DeskClient;
 import io.countersign.client.ClientException;
 import io.countersign.deploy.cli.internal.card.HeldOptions;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.member.HeldKeyNodes;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

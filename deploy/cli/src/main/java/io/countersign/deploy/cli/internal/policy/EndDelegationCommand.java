@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.session.DelegationIds;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.DelegationIds;
 import io.countersign.protocol.evidence.RingChange;
 import java.io.IOException;
 import java.util.concurrent.Callable;

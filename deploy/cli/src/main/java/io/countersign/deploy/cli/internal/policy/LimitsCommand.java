@@ -1,8 +1,10 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.LimitChange;
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.SafeText;

@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.admin.internal.policy.Names;
+import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.HourlyBound;
 import io.countersign.deploy.review.internal.SafeText;

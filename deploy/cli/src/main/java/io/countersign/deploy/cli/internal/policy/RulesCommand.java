@@ -1,8 +1,9 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.RulesFile;
 import io.countersign.protocol.evidence.MachineRule;

@@ -1,7 +1,8 @@
 package io.countersign.deploy.cli.internal.rehearsal;
 
+import io.countersign.admin.internal.rehearsal.Round;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.StatusView;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Custody;

@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.release;
 
+import io.countersign.admin.internal.release.PackageCheck;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -11,7 +13,6 @@ import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.licence.Bundle;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.release;
 
+import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.deploy.cli.CommandFailure;
@@ -9,7 +10,6 @@ import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.options.EndConverter;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.client.SigningOutcome;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Purposes;

@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.RingFolder;

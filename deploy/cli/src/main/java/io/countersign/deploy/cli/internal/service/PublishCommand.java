@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.service;
 
+import io.countersign.admin.internal.policy.Names;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.link.Delivery;
 import io.countersign.client.internal.link.Pieces;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.policy.Names;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.internal.licence.Bundle;
 import io.countersign.protocol.internal.licence.Licence;

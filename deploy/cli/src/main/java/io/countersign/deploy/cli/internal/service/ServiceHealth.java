@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.service;
 
 import io.countersign.admin.AdminException;
-import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;

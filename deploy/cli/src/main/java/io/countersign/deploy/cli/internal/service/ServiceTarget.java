@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.service;
 
+import io.countersign.admin.internal.policy.Names;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.policy.Names;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.RingFolder;

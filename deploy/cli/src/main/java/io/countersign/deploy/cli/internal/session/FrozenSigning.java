@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.session;
 
+import io.countersign.admin.internal.session.RequestProgress;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.session;
 
+import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.client.Outcome;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;

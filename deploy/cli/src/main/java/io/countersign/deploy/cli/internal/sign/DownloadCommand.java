@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.session.RequestIds;
+import io.countersign.admin.internal.session.RequestProgress;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -10,9 +13,6 @@ import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Outcomes;
-import io.countersign.deploy.cli.internal.session.RequestIds;
-import io.countersign.deploy.cli.internal.session.RequestProgress;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.Document;

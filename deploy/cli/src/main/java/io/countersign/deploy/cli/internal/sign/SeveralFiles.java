@@ -1,6 +1,8 @@
 package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.session.RequestProgress;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.SigningOptions;
@@ -15,8 +17,6 @@ import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.session.Outcomes;
-import io.countersign.deploy.cli.internal.session.RequestProgress;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.ApiException;

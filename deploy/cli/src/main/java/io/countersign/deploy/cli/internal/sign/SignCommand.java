@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.RequestProgress;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.client.FileFormat;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
@@ -19,9 +22,6 @@ import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.session.Outcomes;
-import io.countersign.deploy.cli.internal.session.RecordSync;
-import io.countersign.deploy.cli.internal.session.RequestProgress;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Document;

@@ -1,11 +1,14 @@
 package io.countersign.deploy.cli.internal.software;
 
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.install.Unpacker;
+import io.countersign.admin.internal.software.RunningBuilds;
+import io.countersign.admin.internal.software.SoftwareChange;
+import io.countersign.admin.internal.software.Tarball;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.change.ChangeResult;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
-import io.countersign.deploy.cli.internal.install.Unpacker;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.guard.SoftwareHash;

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.terminal;
 
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.timestamp;
 
+import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.timestamp.RingStamper;
 import io.countersign.client.internal.timestamp.TimeStampAuthority;
 import io.countersign.client.internal.timestamp.TimeStampServer;
@@ -7,7 +8,6 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.protocol.evidence.RecordKeys;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.unlock;
 
+import io.countersign.admin.internal.unlock.UnlockRequests;
 import io.countersign.coordinator.LocksView;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Custody;

@@ -1,8 +1,9 @@
 package io.countersign.deploy.cli.internal.update;
 
+import io.countersign.admin.internal.install.Unpacker;
+import io.countersign.admin.internal.update.BuildSource;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.install.Unpacker;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.internal.BuildChoice;

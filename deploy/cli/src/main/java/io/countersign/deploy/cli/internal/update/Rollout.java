@@ -1,9 +1,12 @@
 package io.countersign.deploy.cli.internal.update;
 
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.update.LocalNode;
+import io.countersign.admin.internal.update.RingView;
+import io.countersign.admin.internal.update.Turns;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.session.RecordSync;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.Role;

@@ -1,10 +1,14 @@
 package io.countersign.deploy.cli.internal.update;
 
+import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.update.BuildSource;
+import io.countersign.admin.internal.update.LocalNode;
+import io.countersign.admin.internal.update.RingView;
+import io.countersign.admin.internal.update.Turns;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.PrivateFiles;

@@ -3,6 +3,8 @@ package io.countersign.deploy.cli.internal.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.renewal.LocalParties;
+import io.countersign.admin.internal.renewal.RingRenewal;
 import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsIdentity;

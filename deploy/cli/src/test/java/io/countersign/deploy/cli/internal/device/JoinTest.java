@@ -3,9 +3,9 @@ package io.countersign.deploy.cli.internal.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.member.NewDevice;
 import io.countersign.deploy.cli.internal.ceremony.JoinCommand;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
-import io.countersign.deploy.cli.internal.member.NewDevice;
 import io.countersign.deploy.cli.internal.member.RemoteDevices;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.NodeConfigReader;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.Streams;
 import io.countersign.deploy.cli.internal.file.OutputFile.Existing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.protocol.testing.TestRing;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.CardLocation;
@@ -11,7 +12,6 @@ import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.internal.history.DiffCommand;
 import io.countersign.deploy.cli.internal.history.HistoryCommand;
-import io.countersign.deploy.cli.internal.session.DelegationText;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Inbox;
 import io.countersign.deploy.client.internal.CardConnection;

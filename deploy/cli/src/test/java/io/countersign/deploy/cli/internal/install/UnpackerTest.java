@@ -12,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.install.FileTree;
+import io.countersign.admin.internal.install.Unpacker;
 import io.countersign.deploy.cli.internal.install.Archives.Entry;
 import java.io.IOException;
 import java.net.URI;

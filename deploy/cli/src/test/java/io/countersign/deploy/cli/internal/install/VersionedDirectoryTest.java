@@ -5,6 +5,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.install.Unpacker;
 import io.countersign.deploy.cli.internal.install.VersionedDirectory.Version;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package io.countersign.deploy.cli.internal.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.policy.ApproverChanges;
+import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.config.FurtherKeysReader;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.ring.OtherMachines;
 import io.countersign.coordinator.StatusView;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.CountersignCommand;
-import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.protocol.testing.SelfSignedRsa;
 import io.countersign.protocol.thresholdrsa.InsecureExistingKeys;
 import java.io.IOException;

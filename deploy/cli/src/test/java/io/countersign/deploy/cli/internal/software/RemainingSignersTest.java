@@ -2,6 +2,8 @@ package io.countersign.deploy.cli.internal.software;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.software.RunningBuilds;
+import io.countersign.admin.internal.software.SoftwareChange;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.testing.TestRing;

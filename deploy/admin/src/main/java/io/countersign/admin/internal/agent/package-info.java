@@ -1,0 +1,5 @@
+/** Accounts of approvers whose keys a node holds. */
+@NullMarked
+package io.countersign.admin.internal.agent;
+
+import org.jspecify.annotations.NullMarked;

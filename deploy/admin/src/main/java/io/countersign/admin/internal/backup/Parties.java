@@ -1,0 +1,94 @@
+package io.countersign.admin.internal.backup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The directories of the nodes and requesters of a ring on this machine. */
+public final class Parties {
+  private Parties() {}
+
+  /** Returns the directories of all nodes and requesters. */
+  public static List<Path> all(RingFolder folder) throws IOException {
+    List<Path> all = new ArrayList<>(requesters(folder));
+    folder.nodeNames().forEach(name -> all.add(folder.node(name).path()));
+    return all;
+  }
+
+  private static List<Path> requesters(RingFolder folder) throws IOException {
+    List<Path> found = new ArrayList<>();
+    if (Files.isDirectory(folder.path())) {
+      try (DirectoryStream<Path> clients =
+          Files.newDirectoryStream(folder.path(), "{client,client-*}")) {
+        clients.forEach(found::add);
+      }
+    }
+    return found;
+  }
+
+  /** Returns the directory that a party has, or would get. */
+  public static Path place(RingFolder folder, Ring.Party party) {
+    if (party.role() != Role.REQUESTER) {
+      return folder.node(party.name()).path();
+    }
+    Path further = folder.path().resolve("client-" + party.name());
+    return Files.exists(further) || isAnothers(folder.client(), party) ? further : folder.client();
+  }
+
+  private static boolean isAnothers(Path directory, Ring.Party party) {
+    try {
+      return !NodeConfigReader.readClient(config(directory, party))
+          .requester()
+          .equals(party.name());
+    } catch (ConfigException missingOrDamaged) {
+      return false;
+    }
+  }
+
+  public static Path config(Path directory, Ring.Party party) {
+    return directory.resolve(party.role() == Role.REQUESTER ? "client.conf" : "node.conf");
+  }
+
+  public static boolean isHere(RingFolder folder, Ring.Party party) {
+    return Files.exists(config(place(folder, party), party));
+  }
+
+  /**
+   * Returns a party that can have a backup.
+   *
+   * @throws AdminException if it is unknown, revoked or a satellite
+   */
+  public static Ring.Party require(Ring ring, String name) {
+    Ring.Party party =
+        ring.party(name)
+            .orElseThrow(
+                () ->
+                    new AdminException(
+                        Reason.LOCAL,
+                        "ring %s has no party '%s'; it has %s"
+                            .formatted(
+                                ring.name(),
+                                Name.printable(name),
+                                ring.parties().stream().map(Ring.Party::name).toList())));
+    if (party.revoked()) {
+      throw new AdminException(Reason.REFUSED, name + " is revoked, and needs no backup");
+    }
+    if (party.role() == Role.SATELLITE) {
+      throw new AdminException(
+          Reason.REFUSED,
+          "a satellite has no backup, because restoring it would switch devices on again: give a lost one new keys with 'countersign admin replace-node'");
+    }
+    return party;
+  }
+}

@@ -1,0 +1,277 @@
+package io.countersign.admin.internal.backup;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.parser.ConfigDocument;
+import com.typesafe.config.parser.ConfigDocumentFactory;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.agent.internal.console.ConsoleFolder;
+import io.countersign.agent.internal.held.HeldFolder;
+import io.countersign.coordinator.journal.FileJournalStore;
+import io.countersign.deploy.config.ClientConfig;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.PassphraseSource;
+import io.countersign.deploy.config.internal.TextFile;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The files of a party, arranged so that they work in one directory anywhere: what its
+ * configuration names elsewhere is taken in, and the setting rewritten.
+ *
+ * <p>The party may be running. Its files are replaced atomically or only grow, and a cut-off end is
+ * treated like an interrupted write. They are read in the reverse of the order in which a node
+ * writes them, so the audit log covers everything else.
+ */
+public final class PartyContent {
+  public static final String RECORD = "ring.jws";
+  static final String PASSPHRASE = "keys/shares.passphrase";
+  static final String SHARES = "shares";
+  private static final String LOG = "log";
+  private static final int MAX_CONFIG_BYTES = 256 * 1024;
+
+  /**
+   * Process state, locks, temporary files, and the records, which a backup has in its public part.
+   */
+  private static final Pattern LEFT_OUT =
+      Pattern.compile(
+          "run(/.*)?|"
+              + Ticket.FILE
+              + "|ring\\.jws|records/[^/]*\\.jws|(log|journal)/[^/]*\\.lock|.*\\.(new|next|tmp)");
+
+  private final Path directory;
+  private final Path conf;
+  private final Map<String, Path> files = new TreeMap<>();
+  private final Map<String, String> settings = new LinkedHashMap<>();
+  private Optional<NodeConfig.DevicePart> device = Optional.empty();
+
+  private PartyContent(Path conf, NodeKeys.Sources party) throws IOException {
+    this.directory = conf.toAbsolutePath().resolveSibling("").toRealPath();
+    this.conf = conf;
+    addTree("", directory);
+    settings.put("record.file", RECORD);
+    add("identity", "keys/identity.pem", party.identity());
+    Path keystore = party.tls().keystore();
+    String stem = String.valueOf(keystore.getFileName()).replaceFirst("\\.p12$", "");
+    try (DirectoryStream<Path> renewed =
+        Files.newDirectoryStream(keystore.resolveSibling(""), "*-*.p12")) {
+      for (Path file : renewed) {
+        if (String.valueOf(file.getFileName()).startsWith(stem + "-")) {
+          move("keys/" + file.getFileName(), file);
+        }
+      }
+    }
+    add("tls.keystore", "keys/" + keystore.getFileName(), keystore);
+    add("tls.passphrase-file", "keys/tls.passphrase", party.tls().passphraseFile());
+  }
+
+  public static PartyContent of(Path conf, ClientConfig client) throws IOException {
+    return new PartyContent(conf, client.sources());
+  }
+
+  public static PartyContent of(Path conf, NodeConfig node) throws IOException {
+    PartyContent content = new PartyContent(conf, NodeKeys.Sources.of(node));
+    content.add("agreement", "keys/agreement.pem", node.agreement());
+    content.add(LOG, LOG, node.log());
+    if (node.part() instanceof NodeConfig.DevicePart device) {
+      content.addDevice(device);
+    } else if (node.part() instanceof NodeConfig.CoordinatorPart coordinator) {
+      content.add("coordinator.journal", "journal", coordinator.journal());
+      content.addDatabase("coordinator", coordinator.database());
+    } else if (node.part() instanceof NodeConfig.ServicePart service) {
+      content.add("service.folder", "service", service.folder());
+      content.addDatabase("service", service.database());
+      content.addTls("service", service.tls());
+    } else if (node.part() instanceof NodeConfig.AgentsPart agents) {
+      for (NodeConfig.CardFiles card : agents.cards()) {
+        content.requireInside(card.card());
+        content.requireInside(card.pinFile());
+      }
+      // A restored copy of held keys would undo their destruction, and give new PIN tries.
+      content.remove(content.directory.resolve(HeldFolder.NAME));
+      if (agents.heldKeys().isPresent()) {
+        content.remove(agents.heldKeys().get().folder());
+        content.settings.put("held-keys.folder", HeldFolder.NAME);
+      }
+      // Likewise, one of the console's accounts would bring back former pass phrases.
+      content.remove(content.directory.resolve(ConsoleFolder.NAME));
+      if (agents.console().isPresent()) {
+        content.addConsole(agents.console().get());
+      }
+    }
+    return content;
+  }
+
+  private void addConsole(NodeConfig.Console console) throws IOException {
+    remove(console.folder());
+    settings.put("console.folder", ConsoleFolder.NAME);
+    addTls("console", console.tls());
+  }
+
+  private void addDatabase(String block, Optional<NodeConfig.DatabasePart> database)
+      throws IOException {
+    if (database.isPresent()) {
+      add(
+          block + ".database.password-file",
+          "keys/database.password",
+          database.get().passwordFile());
+    }
+  }
+
+  private void addTls(String block, Optional<NodeConfig.PemFiles> given) throws IOException {
+    if (given.isPresent()) {
+      NodeConfig.PemFiles tls = given.get();
+      String key = "keys/" + block + "-key.pem";
+      add(block + ".key", key, tls.key());
+      if (tls.certificate().equals(tls.key())) {
+        settings.put(block + ".certificate", key);
+      } else {
+        add(block + ".certificate", "keys/" + block + "-chain.pem", tls.certificate());
+      }
+    }
+  }
+
+  private void addDevice(NodeConfig.DevicePart part) throws IOException {
+    device = Optional.of(part);
+    add("device.shares", SHARES, part.shares());
+    if (part.guard().isPresent()) {
+      add("device.guard.folder", "guard", part.guard().get().folder());
+    }
+    // A second file with the passphrase would outlive an erasure.
+    if (part.passphrase().credential().isEmpty()) {
+      remove(part.passphrase().file());
+    }
+    files.remove(PASSPHRASE);
+    settings.put("device.passphrase-file", PASSPHRASE);
+  }
+
+  /**
+   * Returns the value of the shares' passphrase, because its source may be lost with the machine.
+   */
+  private static byte[] passphrase(NodeConfig.DevicePart device) {
+    return device.passphrase().bytes();
+  }
+
+  private void requireInside(Path file) throws IOException {
+    if (!files.containsValue(file.toRealPath()) || Files.isSymbolicLink(file)) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "%s would be missing from the backup: move it into %s".formatted(file, directory));
+    }
+  }
+
+  private void add(String setting, String name, Path source) throws IOException {
+    settings.put(setting, name);
+    move(name, source);
+  }
+
+  /** Takes a file or directory in under a name, and under no other. */
+  private void move(String name, Path source) throws IOException {
+    if (Files.exists(source)) {
+      remove(source);
+      addTree(name, source.toRealPath());
+    }
+  }
+
+  private void remove(Path source) throws IOException {
+    if (Files.exists(source)) {
+      Path real = source.toRealPath();
+      files.values().removeIf(file -> file.startsWith(real));
+    }
+  }
+
+  private void addTree(String name, Path source) throws IOException {
+    if (LEFT_OUT.matcher(name).matches()) {
+      return;
+    }
+    if (Files.isRegularFile(source, LinkOption.NOFOLLOW_LINKS)) {
+      files.put(name, source);
+    } else if (Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)) {
+      String prefix = name.isEmpty() ? "" : name + "/";
+      if (!prefix.isEmpty()) {
+        files.put(prefix, source);
+      }
+      try (DirectoryStream<Path> children = Files.newDirectoryStream(source)) {
+        for (Path child : children) {
+          addTree(prefix + child.getFileName(), child);
+        }
+      }
+    }
+  }
+
+  /** Gives each entry of the backup to a visitor. */
+  void visit(Archive.Visitor visitor) throws IOException {
+    String confName = String.valueOf(conf.getFileName());
+    visitor.entry(confName, new ByteArrayInputStream(configuration()));
+    if (device.isPresent()) {
+      byte[] passphrase = passphrase(device.get());
+      try {
+        visitor.entry(PASSPHRASE, new ByteArrayInputStream(passphrase));
+      } finally {
+        Arrays.fill(passphrase, (byte) 0);
+      }
+    }
+    for (String name :
+        files.keySet().stream().sorted(Comparator.comparing(PartyContent::turn)).toList()) {
+      if (name.endsWith("/")) {
+        visitor.entry(name, InputStream.nullInputStream());
+      } else if (!name.equals(confName)) {
+        visitFile(name, visitor);
+      }
+    }
+  }
+
+  private void visitFile(String name, Archive.Visitor visitor) throws IOException {
+    InputStream in;
+    try {
+      in = Files.newInputStream(Objects.requireNonNull(files.get(name)));
+    } catch (NoSuchFileException deletedMeanwhile) {
+      return;
+    }
+    try (in) {
+      visitor.entry(name, in);
+    }
+  }
+
+  private static int turn(String name) {
+    return name.endsWith(FileJournalStore.NAME) ? 0 : name.startsWith(LOG + "/") ? 2 : 1;
+  }
+
+  private byte[] configuration() throws IOException {
+    String text = new String(TextFile.bytes(conf, MAX_CONFIG_BYTES), StandardCharsets.UTF_8);
+    Config before = ConfigFactory.parseString(text);
+    ConfigDocument document = ConfigDocumentFactory.parseString(text);
+    for (String source : PassphraseSource.SETTINGS) {
+      String path = "device." + source;
+      if (before.hasPath(path) && !settings.containsKey(path)) {
+        document = document.withoutPath(path); // The backup brings the passphrase as a file.
+      }
+    }
+    for (Map.Entry<String, String> setting : settings.entrySet()) {
+      if (!before.hasPath(setting.getKey())
+          || !before.getString(setting.getKey()).equals(setting.getValue())) {
+        document =
+            document.withValueText(setting.getKey(), ConfigUtil.quoteString(setting.getValue()));
+      }
+    }
+    return document.render().getBytes(StandardCharsets.UTF_8);
+  }
+}

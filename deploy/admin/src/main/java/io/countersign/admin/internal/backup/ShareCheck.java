@@ -1,0 +1,174 @@
+package io.countersign.admin.internal.backup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.Passphrase;
+import io.countersign.protocol.engine.ShareFileException;
+import io.countersign.protocol.engine.ShareLabel;
+import io.countersign.protocol.engine.ShareSealing;
+import io.countersign.protocol.engine.VaultKey;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.KeyShare;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SecretInteger;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Proves in memory that a device's content has the shares that the record lists. */
+public final class ShareCheck implements Archive.Visitor {
+  private static final int MAX_BYTES = 16 * 1024;
+  private static final int MAX_LOCK_BYTES = 64 << 20;
+  private static final int ID_DIGITS = 8;
+  private static final String LOCK = ".lock";
+
+  private final Map<String, byte[]> sealed = new HashMap<>();
+  private final Map<String, String> locks = new HashMap<>();
+  private byte[] passphrase = new byte[0];
+
+  /** The part of a lock file that names its cards. */
+  record LockFile(Group group) {}
+
+  record Group(Keepers keepers) {}
+
+  @Override
+  public void entry(String name, InputStream content) throws IOException {
+    observed(name, content);
+  }
+
+  /** Takes note of an entry, and returns its content for another reader. */
+  InputStream observed(String name, InputStream content) throws IOException {
+    if (!name.equals(PartyContent.PASSPHRASE) && !name.startsWith(PartyContent.SHARES + "/")) {
+      return content;
+    }
+    byte[] start = content.readNBytes(name.endsWith(LOCK) ? MAX_LOCK_BYTES : MAX_BYTES);
+    if (name.equals(PartyContent.PASSPHRASE)) {
+      passphrase = start;
+    } else if (name.endsWith(LOCK)) {
+      locks.put(name, new String(start, StandardCharsets.UTF_8));
+    } else if (name.matches("[^/]+/[^/]+\\.share")) {
+      label(start).ifPresent(label -> sealed.put(label.keyId() + label.row(), start));
+    }
+    return new SequenceInputStream(new ByteArrayInputStream(start), content);
+  }
+
+  /** Returns true if the key's lock file, which only approvers can open, names all its sharings. */
+  private boolean isLocked(Ring.KeySet key) {
+    String lock = locks.getOrDefault(PartyContent.SHARES + "/" + key.name() + LOCK, "");
+    return key.record().families().values().stream()
+        .allMatch(id -> lock.contains("-" + id.substring(0, ID_DIGITS) + ".share"));
+  }
+
+  /** Refuses a lock other than the one that the record lists, by which the copy is judged later. */
+  public void requireLocks(Custody.Copy copy, List<Ring.KeySet> keys) {
+    for (Ring.KeySet key : keys) {
+      String file = locks.get(PartyContent.SHARES + "/" + key.name() + LOCK);
+      if (file == null) {
+        if (copy.locks().stream().anyMatch(one -> one.key().equals(key.name()))) {
+          throw new AdminException(
+              Reason.REFUSED,
+              "copy %s names a lock of key %s, which %s does not have: run 'countersign backup %s'"
+                  .formatted(copy.id(), key.name(), copy.party(), copy.party()));
+        }
+        continue;
+      }
+      LockFile lock =
+          Json.readIgnoringUnknown(
+              "share:lock", file.getBytes(StandardCharsets.UTF_8), LockFile.class);
+      if (!copy.locks().contains(CopyEntries.lock(key.name(), lock.group().keepers()))) {
+        throw new AdminException(
+            Reason.REFUSED,
+            "%s has another lock of key %s than copy %s names: run 'countersign unlock %s' if 'countersign status' asks for it, then 'countersign backup %s'"
+                .formatted(copy.party(), key.name(), copy.id(), key.name(), copy.party()));
+      }
+    }
+  }
+
+  private static Optional<ShareLabel> label(byte[] file) {
+    try {
+      return Optional.of(ShareSealing.labelOf(file));
+    } catch (ShareFileException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Checks the shares of these keys against their public records, and forgets the passphrase.
+   *
+   * @return one line for each key
+   * @throws AdminException if a share is missing, damaged or wrong
+   */
+  public List<String> require(String device, List<Ring.KeySet> keys) {
+    List<String> lines = new ArrayList<>();
+    List<VaultKey> vaults = new ArrayList<>();
+    try (Passphrase secret = Passphrase.of(passphrase)) {
+      for (Ring.KeySet key : keys) {
+        if (isLocked(key)) {
+          lines.add("key " + key.name() + ": locked by its approvers, so the share was not opened");
+        } else {
+          key.families().values().forEach(record -> require(key, device, record, secret, vaults));
+          lines.add("key " + key.name() + ": the share matches the record");
+        }
+      }
+      return lines;
+    } finally {
+      vaults.forEach(VaultKey::close);
+      Arrays.fill(passphrase, (byte) 0);
+    }
+  }
+
+  private void require(
+      Ring.KeySet key,
+      String device,
+      PublicRecord record,
+      Passphrase secret,
+      List<VaultKey> vaults) {
+    List<SecretInteger> rows = new ArrayList<>();
+    try {
+      for (int row = 0; row < record.phf().size(); row++) {
+        byte[] file = sealed.get(record.keyId().toString() + row);
+        if (file == null) {
+          throw new CheckFailed("share", "its file is missing or damaged");
+        }
+        rows.add(open(file, secret, vaults));
+      }
+      try (KeyShare share = KeyShare.of(record, key.indexOf(device).orElseThrow(), rows)) {
+        share.checkAgainst(record);
+      }
+    } catch (ShareFileException | CheckFailed e) {
+      throw new AdminException(
+          Reason.INTEGRITY,
+          "%s has no usable share of key %s (%s): see 'countersign status'; 'admin refresh %s' gives a running device a new one"
+              .formatted(device, key.name(), e.getMessage(), key.name()));
+    } finally {
+      rows.forEach(SecretInteger::close);
+    }
+  }
+
+  /** Tries the key derived last first, because each derivation is slow on purpose. */
+  private static SecretInteger open(byte[] file, Passphrase secret, List<VaultKey> vaults) {
+    try {
+      if (!vaults.isEmpty()) {
+        return vaults.get(0).open(file);
+      }
+    } catch (ShareFileException.NotReadable ofAnotherVault) {
+      vaults.remove(0).close();
+    }
+    vaults.add(ShareSealing.vaultOf(file, secret, Engines.best()));
+    return vaults.get(0).open(file);
+  }
+}

@@ -1,0 +1,5 @@
+/** Making, checking and restoring backups. */
+@NullMarked
+package io.countersign.admin.internal.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,167 @@
+package io.countersign.admin.internal.change;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.deploy.ceremony.FurtherKeys;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.protocol.ceremony.Outcome;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.ceremony.internal.PublicDataSize;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.Roster;
+import io.countersign.protocol.wire.Wire;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Deals new keys to the devices on this machine, once: while the record that adds them waits for
+ * approval, a repeated command gets the same keys.
+ */
+public final class KeyDealing {
+  private final RingUpdater updater;
+  private final FurtherKeys further;
+  private final Path file;
+  private final DealtKeys before;
+
+  /**
+   * @param file the description of the keys
+   */
+  public KeyDealing(RingUpdater updater, FurtherKeys further, Path file) throws IOException {
+    this.updater = updater;
+    this.further = further;
+    this.file = file;
+    this.before = DealtKeys.of(file, updater.session().keys().records());
+  }
+
+  /**
+   * Prepares a key of purpose unwrap or licence, with the admin key's size, devices and quorums.
+   */
+  public static KeyDealing ofPurpose(RingUpdater updater, Path home, String name, String purpose)
+      throws IOException {
+    Ring ring = updater.ring();
+    Ring.KeySet like = ring.swa();
+    List<String> devices = Roster.of(ring.configuration()).devices(like.record());
+    String text =
+        """
+        version = 2
+        ring = "%s"
+        lead = "%s"
+        keys = [{
+          name = "%s", purpose = %s, bits = %d, threshold = %d, quorum = %d
+          devices = ["%s"]
+        }]
+        """
+            .formatted(
+                ring.name(),
+                devices.get(0),
+                Name.require("key", name),
+                purpose,
+                like.modulusBits(),
+                like.record().threshold(),
+                devices.stream().mapToInt(device -> ring.quorum(like, device)).min().orElseThrow(),
+                String.join("\", \"", devices));
+    Path file = PrivateFiles.folder(updater.folder().run()).resolve(name + ".conf");
+    PrivateFiles.replace(file, text);
+    String does =
+        purpose.equals(Purposes.UNWRAP) ? "unwraps secrets and never signs" : "signs only licences";
+    updater.progress("generating the key " + name + ", which " + does);
+    return new KeyDealing(
+        updater, new FurtherKeys(home, ring, line -> {}, Clock.systemUTC()), file);
+  }
+
+  /** Returns the names of the keys, if an earlier run has added them all. */
+  public Optional<List<String>> added() throws IOException {
+    return before.namesIn(updater.ring());
+  }
+
+  /**
+   * Deals the keys, unless an earlier run did.
+   *
+   * @param dealt receives the transcript of a ceremony that has just ended
+   */
+  public Outcome deal(Consumer<Path> dealt) throws IOException, InterruptedException {
+    Path transcript = before.transcript().read().map(Path::of).filter(Files::exists).orElse(null);
+    if (transcript == null) {
+      Plan plan = checked(further.plan(file), updater);
+      CeremonyFailure.requireNone(further.deal(plan));
+      transcript = further.transcript(plan);
+      dealt.accept(transcript);
+    }
+    Outcome made = FurtherKeys.ofTranscript(transcript);
+    before.remember(made.further());
+    before.transcript().write(transcript.toAbsolutePath().toString());
+    return made;
+  }
+
+  /** Forgets the dealt keys unless the command is to be repeated, and returns the exit code. */
+  public ChangeResult endWith(ChangeResult result) throws IOException {
+    return before.transcript().endWith(result);
+  }
+
+  /** Adds those keys of a ceremony that the ring lacks to a change, and returns their names. */
+  public static List<String> addTo(RingChange change, Outcome made, Session session) {
+    List<String> added = new ArrayList<>();
+    for (Outcome.FurtherKey key : made.further()) {
+      if (!DealtKeys.isIn(session.ring(), key.record())) {
+        change.addKey(
+            key.record(), key.families(), key.holders(), key.agents(), session.keys().identity());
+        added.add(key.record().name());
+      }
+    }
+    return added;
+  }
+
+  /** Requires the record version that a key's purposes need. */
+  public static void requireVersion(String key, Purposes purposes, RingUpdater updater)
+      throws IOException, InterruptedException {
+    updater.requireVersion(
+        purposes.contains(Purposes.UNWRAP) || purposes.contains(Purposes.LICENCE)
+            ? AccessPolicy.RECORD_VERSION
+            : purposes.recordVersion(),
+        "of the purposes of key " + key);
+  }
+
+  /**
+   * Rejects a plan whose keys would not fit in the configuration record, before any share is dealt.
+   */
+  public static Plan checked(Plan plan, RingUpdater updater)
+      throws IOException, InterruptedException {
+    Ring ring = updater.ring();
+    List<PlanKey> added =
+        plan.keys().stream().filter(key -> !key.name().equals(RingRecord.SWA)).toList();
+    for (Plan.Seat device : plan.seats()) {
+      long held =
+          ring.keysOf(device.name()).size()
+              + added.stream().filter(key -> key.devices().contains(device.name())).count();
+      if (held > Ring.MAX_KEYS_PER_DEVICE) {
+        throw new AdminException(
+            Reason.LOCAL,
+            "%s would hold shares of %s keys, at most %s: delete keys first, or use other devices"
+                .formatted(device.name(), held, Ring.MAX_KEYS_PER_DEVICE));
+      }
+    }
+    for (PlanKey key : plan.keys()) {
+      requireVersion(key.name(), key.purposes(), updater);
+    }
+    long json =
+        Json.write(ring.record()).length + added.stream().mapToLong(PublicDataSize::of).sum();
+    if (json / 3 * 4 > Wire.MAX_CONTENT) { // A record is signed in base64.
+      updater.requireVersion(2, RingUpdater.TOO_LARGE);
+    }
+    return plan;
+  }
+}

@@ -1,0 +1,235 @@
+package io.countersign.admin.internal.change;
+
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.custody.RecordProgress;
+import io.countersign.deploy.client.ApiClient;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.reshare.internal.AppliedStatement;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Carries signed configuration records between a requester, the coordinator and local nodes. */
+public final class RecordDelivery {
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration SUBMIT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  private final Session session;
+  private final RingFolder folder;
+
+  public RecordDelivery(Session session, RingFolder folder) {
+    this.session = session;
+    this.folder = folder;
+  }
+
+  /** Fetches and applies the configuration records that this requester lacks. */
+  public void fetch() throws IOException, InterruptedException {
+    RecordSync.fetch(session);
+    copyRecordsToNodes();
+  }
+
+  /** Fetches the records, and returns true if this one is among them. */
+  boolean isApplied(long sequence, Jws.Unsigned record) throws IOException, InterruptedException {
+    fetch();
+    return session.ring().hash(sequence).equals(Optional.of(record.payload().sha256()));
+  }
+
+  /** Returns the configuration that a record has changed. */
+  Configuration before(long sequence) throws IOException, InterruptedException {
+    List<String> texts = RecordSync.texts(session);
+    Ring earlier = Ring.pinned(texts.get(0), session.ring().genesis());
+    for (String text : texts.subList(1, Math.toIntExact(sequence))) {
+      earlier.take(earlier.next(text));
+    }
+    return earlier.configuration();
+  }
+
+  /**
+   * Verifies, stores and applies a configuration record. The admin key's signature makes its source
+   * irrelevant.
+   */
+  public void accept(String text) throws IOException {
+    RecordFolder kept = session.keys().records();
+    if (kept.text(session.ring().sequence()).filter(text::equals).isPresent()) {
+      copyRecordsToNodes(); // This exact record is already current.
+      return;
+    }
+    Ring.Next next = session.ring().next(text);
+    kept.keep(next);
+    session.ring().take(next);
+    copyRecordsToNodes();
+  }
+
+  /**
+   * Copies all configuration records to local heartbeat sources and satellites, which read them
+   * only from files.
+   */
+  private void copyRecordsToNodes() throws IOException {
+    for (String name : folder.nodeNames()) {
+      boolean readsFiles =
+          session
+              .ring()
+              .party(name)
+              .filter(p -> p.role() == Role.HEARTBEAT || p.role() == Role.SATELLITE)
+              .isPresent();
+      if (readsFiles) {
+        session
+            .keys()
+            .records()
+            .copyTo(
+                RecordFolder.beside(
+                    NodeConfigReader.read(folder.node(name).config()).recordFile()));
+      }
+    }
+  }
+
+  /**
+   * Submits the signed record to the coordinator and applies it locally. If the answer is lost,
+   * retries alternate between the old TLS keys and those of the new record, because which ones are
+   * valid depends on whether the record arrived.
+   */
+  void submit(String text) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + SUBMIT_TIMEOUT.toNanos();
+    boolean accepted = false;
+    ApiClient api = session.api();
+    while (true) {
+      try {
+        api.take(text);
+        if (!accepted) {
+          accept(text);
+        }
+        return;
+      } catch (ApiException e) {
+        if (!e.transientFailure() || System.nanoTime() - deadline > 0) {
+          throw e;
+        }
+        if (!accepted) {
+          accept(text);
+          accepted = true;
+        }
+        api = api == session.api() ? session.newConnection() : session.api();
+        TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+      }
+    }
+  }
+
+  /**
+   * Waits until every running device has applied the current record. Devices that are down fetch it
+   * later.
+   *
+   * @return the nodes that still lack it when the time is up
+   */
+  List<String> awaitApplied() throws InterruptedException {
+    List<String> behind;
+    long deadline = System.nanoTime() + APPLY_TIMEOUT.toNanos();
+    ApiClient api = session.newConnection();
+    do {
+      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+      try {
+        behind =
+            api.status().devices().stream()
+                .filter(d -> d.state().equals("record-differs"))
+                .map(StatusView.DeviceView::name)
+                .toList();
+      } catch (ApiException e) {
+        if (!e.transientFailure()) {
+          throw e;
+        }
+        behind = List.of("coordinator");
+      }
+    } while (!behind.isEmpty() && System.nanoTime() - deadline < 0);
+    if (!behind.isEmpty()) {
+      session
+          .listener()
+          .progress("these nodes have not applied it yet: " + String.join(", ", behind));
+    }
+    return behind;
+  }
+
+  /**
+   * Waits until so many devices have signed that they applied the current record that no key could
+   * sign under an earlier one. The coordinator's own word does not count.
+   *
+   * @return false, and says what is missing, if the time is up first
+   */
+  boolean awaitStatements() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + APPLY_TIMEOUT.toNanos();
+    ApiClient api = session.newConnection();
+    Map<String, List<String>> awaited;
+    while (true) {
+      List<AppliedStatement> statements = List.of();
+      try {
+        RecordProgress progress = api.progress();
+        if (progress.record() > session.ring().sequence()) {
+          fetch();
+        }
+        statements = progress.applied();
+      } catch (ApiException e) {
+        if (!e.transientFailure()) {
+          throw e;
+        }
+      }
+      awaited = awaited(session.ring().snapshot(), statements);
+      if (awaited.isEmpty() || System.nanoTime() - deadline >= 0) {
+        break;
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+    }
+    awaited.forEach(
+        (key, devices) ->
+            session
+                .listener()
+                .progress(
+                    "key %s could still sign without this change, because %s have not confirmed it: start or upgrade them, then repeat this command"
+                        .formatted(key, String.join(", ", devices))));
+    return awaited.isEmpty();
+  }
+
+  /** Returns, for each key that could sign under an earlier record, the devices that are silent. */
+  static Map<String, List<String>> awaited(Ring ring, List<AppliedStatement> statements) {
+    List<AppliedStatement> valid = statements.stream().filter(one -> one.isValid(ring)).toList();
+    Map<String, List<String>> byKey = new TreeMap<>();
+    for (Ring.KeySet key : ring.keys()) {
+      List<String> silent = AppliedStatement.awaited(ring, key, valid);
+      if (!key.deleted() && !silent.isEmpty()) {
+        byKey.put(key.name(), silent);
+      }
+    }
+    return byKey;
+  }
+
+  /** Returns the valid next record that most devices are bound to. */
+  Optional<byte[]> promised() throws InterruptedException {
+    for (RecordProgress.Promise promise : session.api().progress().promised()) {
+      byte[] document = promise.document().getBytes(StandardCharsets.US_ASCII);
+      try {
+        AdminDocument.proposedConfiguration(document, session.ring());
+        return Optional.of(document);
+      } catch (EvidenceException e) {
+        session
+            .listener()
+            .progress(
+                "the record that %s named is not the next one: %s"
+                    .formatted(String.join(", ", promise.devices()), e.getMessage()));
+      }
+    }
+    return Optional.empty();
+  }
+}

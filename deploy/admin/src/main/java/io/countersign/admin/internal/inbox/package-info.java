@@ -1,0 +1,5 @@
+/** An approver's requests and decisions. */
+@NullMarked
+package io.countersign.admin.internal.inbox;
+
+import org.jspecify.annotations.NullMarked;

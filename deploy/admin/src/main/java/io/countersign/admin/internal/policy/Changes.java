@@ -1,0 +1,74 @@
+package io.countersign.admin.internal.policy;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Idempotent forms of the {@code admin} commands' changes. Whatever already holds is left out, and
+ * {@link RingUpdater} reports an empty change as done.
+ */
+public final class Changes {
+  private Changes() {}
+
+  public static RingChange revoke(Ring ring, String name) {
+    RingChange change = RingChange.of(ring);
+    return revoked(ring).contains(name) ? change : change.revoke(name);
+  }
+
+  /**
+   * Replaces a party's TLS certificate.
+   *
+   * @param keepFormer as in {@link RingChange#renew}
+   */
+  public static RingChange renew(
+      Ring ring, String name, X509Certificate certificate, boolean keepFormer) {
+    boolean done =
+        ring.party(name)
+            .filter(party -> !party.revoked() && party.tls().equals(certificate))
+            .filter(party -> keepFormer || party.formerTls().isEmpty())
+            .isPresent();
+    RingChange change = RingChange.of(ring);
+    return done ? change : change.renew(name, certificate, keepFormer);
+  }
+
+  /**
+   * Extends the cards that expire before {@code until}.
+   *
+   * @param agents the approvers, or empty for all who are not revoked
+   */
+  public static RingChange extend(Ring ring, List<String> agents, Instant until) {
+    RingRecord record = ring.record();
+    Collection<String> whose = agents.isEmpty() ? record.cards().keySet() : agents;
+    RingChange change = RingChange.of(ring);
+    whose.stream()
+        .distinct()
+        .filter(agent -> record.cards().getOrDefault(agent, 0L) < until.getEpochSecond())
+        .forEach(agent -> change.extend(agent, until));
+    return change;
+  }
+
+  public static RingChange deleteKey(Ring ring, String name) {
+    RingChange change = RingChange.of(ring);
+    return ring.key(name).filter(Ring.KeySet::deleted).isPresent()
+        ? change
+        : change.deleteKey(name);
+  }
+
+  /** Returns the names of all revoked parties and approvers. */
+  public static List<String> revoked(Ring ring) {
+    List<String> names = new ArrayList<>();
+    ring.parties().stream().filter(Ring.Party::revoked).map(Ring.Party::name).forEach(names::add);
+    ring.record().agents().stream()
+        .filter(RingRecord.AgentEntry::revoked)
+        .map(RingRecord.AgentEntry::name)
+        .distinct()
+        .forEach(names::add);
+    return names;
+  }
+}

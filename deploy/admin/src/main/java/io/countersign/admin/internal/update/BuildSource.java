@@ -1,0 +1,45 @@
+package io.countersign.admin.internal.update;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A place that has a build's tarball. It need not be trusted: the record has the hash. */
+@FunctionalInterface
+public interface BuildSource {
+  int SILENCE_MILLIS = 60_000;
+
+  /**
+   * Opens the tarball.
+   *
+   * @param work a private directory for temporary files
+   */
+  InputStream open(Path work) throws IOException, InterruptedException;
+
+  /** Returns the source for an HTTP or HTTPS URL, or a file name. */
+  static BuildSource of(String from) {
+    return from.matches("(?i)https?://.*")
+        ? work -> download(from)
+        : work -> Files.newInputStream(Path.of(from));
+  }
+
+  private static InputStream download(String url) {
+    try {
+      URLConnection connection = URI.create(url).toURL().openConnection();
+      connection.setConnectTimeout(SILENCE_MILLIS);
+      connection.setReadTimeout(SILENCE_MILLIS);
+      return connection.getInputStream();
+    } catch (IOException | IllegalArgumentException e) {
+      String why = e instanceof java.io.FileNotFoundException ? "not found" : Causes.of(e);
+      throw new AdminException(
+          Reason.REMOTE,
+          "cannot download %s (%s): check the URL, or give a file to --from".formatted(url, why));
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.countersign.admin.internal.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.admin.internal.unlock.UnlockRequests;
+import io.countersign.coordinator.LocksView;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.wire.LockState;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LockChangesTest {
+  private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
+
+  private final TestRing made = TestRing.of(2, 3);
+  private final Ring ring = made.freshRing();
+  private final TestPeople people = new TestPeople(made);
+
+  @Test
+  void aSecondPersonCannotLeaveUntilTheLocksHaveFollowedTheFirstChange() {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    Custody.Storage locked = new Custody.Storage(TestRing.MAIN, Custody.Storage.REQUEST, 0);
+    people.take(ring, RingChange.of(ring).custody(custody -> custody.with(locked)));
+    people.take(ring, people.add(RingChange.of(ring).revoke("cy"), "dee", DEVICES));
+    Configuration before = ring.configuration();
+    Configuration after =
+        people.add(RingChange.of(ring).revoke("bo"), "eve", DEVICES).configuration(Instant.now());
+
+    assertThatThrownBy(() -> LockChanges.requireOpenable(before, after, locks("ada", "bo", "cy")))
+        .hasMessageContaining("this would lose key main");
+    LockChanges.requireOpenable(before, after, locks("ada", "bo", "dee"));
+    assertThat(LockChanges.reminders(before, after))
+        .singleElement()
+        .asString()
+        .contains("countersign unlock main");
+    assertThat(LockChanges.reminders(before, before)).isEmpty();
+  }
+
+  @Test
+  void aLockThatIsNotReportedMayBeStale() {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    Custody.Storage locked = new Custody.Storage(TestRing.MAIN, Custody.Storage.REQUEST, 0);
+    people.take(ring, RingChange.of(ring).custody(custody -> custody.with(locked)));
+    Configuration before = ring.configuration();
+    Configuration after =
+        people.add(RingChange.of(ring), "bo", DEVICES).configuration(Instant.now());
+    List<LocksView.Share> all = locks("ada", "bo", "cy").shares();
+
+    LockChanges.requireOpenable(before, after, new LocksView(all.subList(0, 2)));
+    assertThatThrownBy(
+            () -> LockChanges.requireOpenable(before, after, new LocksView(all.subList(0, 1))))
+        .hasMessageContaining("start its devices");
+    LockChanges.requireOpenable(
+        before,
+        RingChange.of(ring).revoke("bo").configuration(Instant.now()),
+        new LocksView(List.of()));
+  }
+
+  @Test
+  void aRequestIsNeededOnlyForLocksThatDoNotFollowByThemselves() throws InterruptedException {
+    int[] polls = {0};
+    LocksView locks =
+        LockRenewal.settled(
+            List.of("swa", "main"),
+            () ->
+                new LocksView(List.of(share("swa", ++polls[0] < 12), share("main", polls[0] > 2))));
+
+    assertThat(UnlockRequests.isStale(locks, "swa")).isFalse();
+    assertThat(UnlockRequests.isStale(locks, "main")).isTrue();
+    LocksView stuck = new LocksView(List.of(share("swa", true)));
+    assertThat(UnlockRequests.isStale(LockRenewal.settled(List.of("swa"), () -> stuck), "swa"))
+        .isTrue();
+  }
+
+  private static LocksView.Share share(String key, boolean stale) {
+    return new LocksView.Share(
+        key, "device-1", LockState.LOCKED, 2, List.of(), stale ? "earlier cards" : "");
+  }
+
+  private static LocksView locks(String... cards) {
+    return new LocksView(
+        DEVICES.stream()
+            .map(
+                device ->
+                    new LocksView.Share(
+                        TestRing.MAIN, device, LockState.LOCKED, 2, List.of(cards), ""))
+            .toList());
+  }
+}
