@@ -2,6 +2,7 @@ package io.countersign.deploy.fuzz;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.file.SignatureInput;
 import io.countersign.client.FormatException;
 import io.countersign.client.RingKey;
 import io.countersign.client.ToBeSigned;
@@ -18,7 +19,6 @@ import io.countersign.client.internal.pkcs11.RpcParts;
 import io.countersign.client.internal.ssh.SshEncoding;
 import io.countersign.client.internal.timestamp.Stamper;
 import io.countersign.client.internal.timestamp.TimeStampAuthority;
-import io.countersign.deploy.cli.internal.file.SignatureInput;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.Json;

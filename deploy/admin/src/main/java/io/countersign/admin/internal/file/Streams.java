@@ -1,5 +1,7 @@
 package io.countersign.admin.internal.file;
 
+import io.countersign.admin.AdminException;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileSystemException;
@@ -110,5 +112,26 @@ public final class Streams {
       }
       throw new IllegalStateException(e);
     }
+  }
+
+  /** Writes a result to the standard output of this process. */
+  public static void writeToStandardOutput(byte[] bytes) {
+    System.out.write(bytes, 0, bytes.length);
+    if (System.out.checkError()) {
+      throw new AdminException(
+          AdminException.Reason.LOCAL,
+          "the result could not be written to standard output, whose reader has ended or whose disk is full: send it to a file");
+    }
+  }
+
+  /**
+   * Returns a hint if Java could not decode the working directory's name, which breaks all relative
+   * paths.
+   */
+  public static String workingFolderHint() {
+    String folder = System.getProperty("user.dir");
+    return folder.contains("\ufffd") && !new File(folder).isDirectory()
+        ? " (the name of the current directory is not valid UTF-8: rename it, or work in another)"
+        : "";
   }
 }

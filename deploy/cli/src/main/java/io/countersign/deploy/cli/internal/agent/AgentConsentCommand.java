@@ -2,11 +2,11 @@ package io.countersign.deploy.cli.internal.agent;
 
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.admin.internal.policy.PersonChange;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.member.ConsoleNodes;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

@@ -1,13 +1,13 @@
 package io.countersign.deploy.cli.internal.audit;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.backup;
 
 import io.countersign.admin.internal.backup.BackupHeader;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

@@ -2,10 +2,10 @@ package io.countersign.deploy.cli.internal.backup;
 
 import io.countersign.admin.internal.backup.Parties;
 import io.countersign.admin.internal.backup.Ticket;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.member.Installer;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

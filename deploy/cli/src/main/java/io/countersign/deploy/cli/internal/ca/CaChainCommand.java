@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;

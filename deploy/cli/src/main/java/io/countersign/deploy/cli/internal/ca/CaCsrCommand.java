@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.ca.CaResult;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.ca.internal.SubjectText;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;

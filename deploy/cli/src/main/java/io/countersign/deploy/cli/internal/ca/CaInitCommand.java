@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.ca.CaResult;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.internal.SubjectText;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.RequestStatus;
 import io.countersign.client.ca.CaOperation;
 import io.countersign.client.ca.CaResult;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.terminal.Console;

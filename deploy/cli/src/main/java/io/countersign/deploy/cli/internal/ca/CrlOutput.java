@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.ca.CaOperation;
 import io.countersign.client.ca.CaResult;
 import io.countersign.client.ca.CertificateAuthority;
@@ -10,7 +11,6 @@ import io.countersign.client.ca.RevocationReason;
 import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.TextFile;

@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli.internal.call;
 
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.InputFile;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.ClientException;
 import io.countersign.client.service.Operation;
 import io.countersign.client.service.PendingException;
@@ -8,9 +11,6 @@ import io.countersign.client.service.ServiceClient;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
-import io.countersign.deploy.cli.internal.file.InputFile;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.card;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
@@ -8,7 +9,6 @@ import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.PublicCard;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.inbox.DelegateCommand;
 import io.countersign.deploy.cli.internal.inbox.DelegationsCommand;
 import io.countersign.deploy.cli.internal.inbox.RevokeDelegationCommand;
@@ -325,9 +325,10 @@ public final class CardCommands {
   private static int write(EnrolmentFile request, OutputFile file, Options options)
       throws InterruptedException {
     file.write(Octets.of(request.text().getBytes(StandardCharsets.US_ASCII)));
-    report(CardReport.of(request.enrolment()), options, file::report);
+    report(CardReport.of(request.enrolment()), options, line -> Console.report(file, line));
     if (!options.json()) {
-      file.report(
+      Console.report(
+          file,
           "Send %s to an administrator, and read the words to them in person or by telephone."
               .formatted(file.isFile() ? file : "the request"));
     }

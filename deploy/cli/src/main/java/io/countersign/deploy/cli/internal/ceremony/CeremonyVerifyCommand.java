@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.PrivateFiles;

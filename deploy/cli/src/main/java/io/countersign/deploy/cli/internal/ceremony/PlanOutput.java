@@ -1,7 +1,8 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.ceremony.RoomScript;
-import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.file.Path;
@@ -19,6 +20,6 @@ public final class PlanOutput {
   public static void write(Plan plan, Path output, Path input) throws InterruptedException {
     OutputFile target = OutputFile.of(output.toString(), OutputFile.Existing.KEEP, List.of(input));
     target.writePrivately(Octets.of(plan.octets()));
-    RoomScript.of(plan, /* written= */ true).forEach(target::report);
+    RoomScript.of(plan, /* written= */ true).forEach(line -> Console.report(target, line));
   }
 }

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.demo;
 
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;

@@ -1,7 +1,4 @@
-/**
- * The files that commands read and write: documents, keys, signatures and evidence. Every result is
- * written through {@link OutputFile}, which never overwrites an input.
- */
+/** The files that a command reads, which its output must not replace. */
 @NullMarked
 package io.countersign.deploy.cli.internal.file;
 

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SigningRequest;

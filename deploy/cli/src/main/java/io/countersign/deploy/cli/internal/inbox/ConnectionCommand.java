@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.ConnectionFile;
@@ -84,9 +84,10 @@ public final class ConnectionCommand implements Callable<Integer> {
       result.put("coordinators", addresses);
       Console.json(result);
     } else {
-      target.report(
+      Console.report(
+          target,
           "%s leads to ring %s at %s".formatted(target, file.ring(), String.join(", ", addresses)));
-      target.report("the ring's fingerprint is " + file.genesis().hex());
+      Console.report(target, "the ring's fingerprint is " + file.genesis().hex());
     }
   }
 }

@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.InputFile;
 import io.countersign.admin.internal.inbox.PolicyTexts;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
-import io.countersign.deploy.cli.internal.file.InputFile;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.CrlReview;
 import io.countersign.deploy.review.internal.MandateReview;

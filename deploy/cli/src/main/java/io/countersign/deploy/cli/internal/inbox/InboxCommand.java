@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.SafeText;
@@ -168,7 +168,10 @@ public final class InboxCommand implements Callable<Integer> {
     if (options.json()) {
       Console.json(sheet.json());
     } else {
-      sheet.lines().forEach(target.isPresent() ? target.get()::report : Console::print);
+      sheet
+          .lines()
+          .forEach(
+              target.isPresent() ? line -> Console.report(target.get(), line) : Console::print);
     }
   }
 

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.install;
 
+import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.install.Unpacker;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.EvidenceException;

@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.evidence.Ring;

@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.CertificateFiles;
@@ -135,7 +135,7 @@ public final class DeviceJoin {
               "words",
               words));
     } else {
-      file.report(words);
+      Console.report(file, words);
     }
     Console.say(
         "the keys of %s are in %s. Give %s to an administrator, for 'countersign admin add-device' or 'replace-device', and read these words to them; then run 'countersign join %s.welcome --fingerprint HEX' with the file that you get"

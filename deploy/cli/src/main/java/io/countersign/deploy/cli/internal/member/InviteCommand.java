@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.internal.HeldFiles;

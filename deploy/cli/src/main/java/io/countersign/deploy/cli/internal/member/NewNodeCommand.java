@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -103,7 +103,7 @@ public final class NewNodeCommand implements Callable<Integer> {
     if (options.json()) {
       Console.json(Map.of("name", name, "role", role, "output", file.toString(), "words", words));
     } else {
-      file.report(words);
+      Console.report(file, words);
     }
     Console.say(
         "the keys of %s are in %s. Give %s to an administrator and read these words to them; then run 'countersign node install' with the welcome file that you get"

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Requests;

@@ -2,9 +2,9 @@ package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.policy.ApproverChanges;
 import io.countersign.admin.internal.policy.Names;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

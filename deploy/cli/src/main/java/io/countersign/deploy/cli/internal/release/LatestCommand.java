@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.release;
 
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

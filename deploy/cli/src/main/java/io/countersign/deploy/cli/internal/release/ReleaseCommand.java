@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli.internal.release;
 
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.InputFile;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.release.PackageCheck;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.DocumentDigests;
@@ -7,9 +10,6 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
-import io.countersign.deploy.cli.internal.file.InputFile;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;

@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.release;
 
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
-import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.options.EndConverter;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;

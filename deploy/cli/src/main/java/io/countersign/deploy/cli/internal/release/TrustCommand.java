@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.release;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.internal.licence.Trust;

@@ -2,9 +2,9 @@ package io.countersign.deploy.cli.internal.service;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.TextFile;

@@ -2,9 +2,9 @@ package io.countersign.deploy.cli.internal.service;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.web.internal.PemIdentity;
 import io.countersign.protocol.internal.licence.Trust;
 import io.countersign.protocol.thresholdrsa.Octets;

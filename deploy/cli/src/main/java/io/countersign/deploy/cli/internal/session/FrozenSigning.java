@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.session;
 
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.RequestProgress;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.SigningOptions;
@@ -10,8 +12,6 @@ import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.coordinator.RequestView;
-import io.countersign.deploy.cli.internal.file.OutputFile;
-import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Requests;

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.session;
 
+import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.client.Outcome;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.SigningOutcome;
@@ -43,7 +43,7 @@ public final class Outcomes {
       result.put("request", view);
       Console.json(result);
     } else if (!done) {
-      target.signature().report(view.id());
+      Console.report(target.signature(), view.id());
     } else if (!target.signature().isStandardOutput()) {
       Console.print(target.signature().toString());
     }

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
-import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.RingPin;
 import io.countersign.deploy.cli.internal.terminal.Console;

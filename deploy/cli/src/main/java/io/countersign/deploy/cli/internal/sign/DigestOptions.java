@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.options.Algorithms;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.thresholdrsa.Octets;

@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.admin.internal.session.RequestProgress;
 import io.countersign.admin.internal.session.Session;
@@ -7,9 +10,6 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
-import io.countersign.deploy.cli.internal.file.OutputFile;
-import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Outcomes;

@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.sign;
 
-import io.countersign.deploy.cli.internal.file.SignatureOutput;
+import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import java.io.IOException;
 

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.client.FileFormat;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.EvidenceFiles;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceLimits;

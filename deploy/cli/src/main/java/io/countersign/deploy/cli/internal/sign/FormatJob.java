@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.formats.FormatSigning;
-import io.countersign.deploy.cli.internal.file.OutputFile;
-import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.SigningOutcome;
 import java.io.IOException;

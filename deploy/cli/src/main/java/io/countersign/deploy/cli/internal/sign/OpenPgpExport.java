@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
@@ -7,7 +8,6 @@ import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.openpgp.OpenPgpKey;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.session.Outcomes;
@@ -99,7 +99,7 @@ final class OpenPgpExport {
     result.put("id", outcome.view().id());
     result.put("state", outcome.view().state());
     if (exit != ExitCode.DONE && !json) {
-      target.report(outcome.view().id());
+      Console.report(target, outcome.view().id());
     }
     return exit;
   }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.formats.PublicKeys;
@@ -7,7 +8,6 @@ import io.countersign.client.internal.ssh.SshEncoding;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.RequestProgress;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ClientException;
@@ -13,7 +14,6 @@ import io.countersign.client.internal.FrozenRequest;
 import io.countersign.client.internal.Prepared;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.session.Outcomes;

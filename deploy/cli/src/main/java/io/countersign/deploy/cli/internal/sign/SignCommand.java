@@ -1,5 +1,10 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.InputFile;
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.RequestProgress;
 import io.countersign.admin.internal.session.Session;
@@ -12,11 +17,6 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
-import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.cli.internal.file.InputFile;
-import io.countersign.deploy.cli.internal.file.OutputFile;
-import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.options.Algorithms;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;

@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ToBeSigned;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.client.SigningOutcome;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;

@@ -1,15 +1,15 @@
 package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.InputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.file.SignatureInput;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
-import io.countersign.deploy.cli.internal.file.EvidenceFiles;
-import io.countersign.deploy.cli.internal.file.InputFile;
-import io.countersign.deploy.cli.internal.file.SignatureInput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.RingPin;
 import io.countersign.deploy.cli.internal.terminal.Console;

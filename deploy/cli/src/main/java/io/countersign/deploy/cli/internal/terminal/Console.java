@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.terminal;
 
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.file.Streams;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.evidence.Json;
@@ -113,11 +115,15 @@ public final class Console {
    * @throws CommandFailure if it could not be written completely
    */
   public static void bytes(byte[] bytes) {
-    OUT.write(bytes, 0, bytes.length);
-    if (writeFailed()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "the result could not be written to standard output, whose reader has ended or whose disk is full: send it to a file");
+    Streams.writeToStandardOutput(bytes);
+  }
+
+  /** Prints a line about a result: on standard error if the result takes standard output. */
+  public static void report(OutputFile result, String line) {
+    if (result.isStandardOutput()) {
+      say(line);
+    } else {
+      print(line);
     }
   }
 

@@ -1,6 +1,8 @@
 package io.countersign.deploy.cli.internal.terminal;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.Streams;
+import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.agent.CardException;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
@@ -13,7 +15,6 @@ import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.ceremony.CeremonyException;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.text.Causes;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -111,6 +112,15 @@ public final class FailureHandler
     if (failure instanceof CommandFailure known) {
       return known.exit();
     }
+    if (failure instanceof VerificationException known) {
+      return switch (known.kind()) {
+        case ALTERED -> ExitCode.INTEGRITY;
+        case BAD_SIGNATURE -> ExitCode.BAD_SIGNATURE;
+        case WRONG_KEY -> ExitCode.WRONG_KEY;
+        case INCOMPLETE -> ExitCode.INCOMPLETE;
+        case EXPIRED -> ExitCode.OVER;
+      };
+    }
     if (failure instanceof AdminException known) {
       return switch (known.reason()) {
         case LOCAL -> ExitCode.LOCAL;
@@ -154,7 +164,7 @@ public final class FailureHandler
       return e instanceof FileSystemException ? sentence(e) : INPUT_OR_OUTPUT + Causes.of(failure);
     }
     if (failure instanceof NoSuchFileException e) {
-      return e.getFile() + " does not exist" + workingFolderHint();
+      return e.getFile() + " does not exist" + Streams.workingFolderHint();
     }
     if (failure instanceof AccessDeniedException e) {
       return e.getFile() + " cannot be read or written: check its owner and mode";
@@ -183,17 +193,6 @@ public final class FailureHandler
       return INPUT_OR_OUTPUT + Causes.of(failure);
     }
     return "internal error, please report it: " + trace(failure);
-  }
-
-  /**
-   * Returns a hint if Java could not decode the working directory's name, which breaks all relative
-   * paths.
-   */
-  public static String workingFolderHint() {
-    String folder = System.getProperty("user.dir");
-    return folder.contains(Arguments.UNDECODABLE) && !new File(folder).isDirectory()
-        ? " (the name of the current directory is not valid UTF-8: rename it, or work in another)"
-        : "";
   }
 
   private static String trace(Throwable failure) {

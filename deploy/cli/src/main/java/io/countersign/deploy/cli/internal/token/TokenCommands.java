@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.token;
 
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.TokenView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
-import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -102,7 +102,7 @@ public final class TokenCommands {
       if (options.json()) {
         Console.json(made);
       } else {
-        file.report(line(made));
+        Console.report(file, line(made));
       }
       if (!file.isFile()) {
         return ExitCode.DONE.code();

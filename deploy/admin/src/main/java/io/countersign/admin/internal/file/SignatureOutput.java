@@ -1,7 +1,7 @@
-package io.countersign.deploy.cli.internal.file;
+package io.countersign.admin.internal.file;
 
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,14 +26,14 @@ public record SignatureOutput(OutputFile signature, Optional<OutputFile> evidenc
       return new SignatureOutput(signature, Optional.empty());
     }
     if (!signature.isFile()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "--evidence is written beside the signature: name a file with --output");
+      throw new AdminException(
+          Reason.LOCAL, "--evidence is written beside the signature: name a file with --output");
     }
     String base = name.endsWith(SUFFIX) ? name.substring(0, name.length() - SUFFIX.length()) : name;
     OutputFile evidence = OutputFile.of(OutputFile.derived(base + ".evidence"), existing, inputs);
     if (evidence.isSameAs(signature)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           signature + " and " + evidence + " are the same file: remove the link between them");
     }
     return new SignatureOutput(signature, Optional.of(evidence));

@@ -1,7 +1,7 @@
-package io.countersign.deploy.cli.internal.file;
+package io.countersign.admin.internal.file;
 
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -15,14 +15,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Reads and checks evidence files and bundles, and maps failed checks to exit codes. */
+/** The reader and checker of evidence files and bundles. */
 public final class EvidenceFiles {
   private EvidenceFiles() {}
 
   /**
    * Reads and parses an evidence file.
    *
-   * @throws CommandFailure if it is malformed
+   * @throws AdminException if it is malformed
    */
   public static EvidenceFile read(Path file) throws IOException {
     byte[] bytes = endedByLineFeed(TextFile.bytes(file, EvidenceFile.MAX_OCTETS));
@@ -60,24 +60,23 @@ public final class EvidenceFiles {
   /**
    * Runs a check of {@code protocol.offline}.
    *
-   * @throws CommandFailure with the exit code that the failed check has
+   * @throws VerificationException if it fails
    */
   public static <T> T checked(Supplier<T> check) {
     try {
       return check.get();
     } catch (EvidenceException e) {
-      throw new CommandFailure(exit(e.check()), String.valueOf(e.getMessage()));
+      throw new VerificationException(kind(e.check()), String.valueOf(e.getMessage()));
     } catch (CheckFailed e) {
-      throw new CommandFailure(exit(e.check()), String.valueOf(e.getMessage()));
+      throw new VerificationException(kind(e.check()), String.valueOf(e.getMessage()));
     }
   }
 
-  /** Returns the exit code for a check code. */
-  public static ExitCode exit(String check) {
+  private static Kind kind(String check) {
     return switch (check) {
-      case "signature" -> ExitCode.BAD_SIGNATURE;
-      case "signature:key" -> ExitCode.WRONG_KEY;
-      case "evidence:missing", "quorum" -> ExitCode.INCOMPLETE;
+      case "signature" -> Kind.BAD_SIGNATURE;
+      case "signature:key" -> Kind.WRONG_KEY;
+      case "evidence:missing", "quorum" -> Kind.INCOMPLETE;
       case "request:not-yet",
           "request:expired",
           "request:revoked",
@@ -86,8 +85,8 @@ public final class EvidenceFiles {
           "header:revoked",
           "key:deleted",
           "log:revoked" ->
-          ExitCode.OVER;
-      default -> ExitCode.INTEGRITY;
+          Kind.EXPIRED;
+      default -> Kind.ALTERED;
     };
   }
 }

@@ -1,11 +1,8 @@
-package io.countersign.deploy.cli.internal.file;
+package io.countersign.admin.internal.file;
 
-import io.countersign.admin.internal.file.Streams;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.internal.StagedFile;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -77,7 +74,7 @@ public final class OutputFile {
    *
    * @param name as the user gave it
    * @param inputs the files that the command reads
-   * @throws CommandFailure if it is an input or a folder, or cannot be written
+   * @throws AdminException if it is an input or a folder, or cannot be written
    */
   public static OutputFile of(String name, Existing existing, Collection<Path> inputs) {
     try {
@@ -96,13 +93,12 @@ public final class OutputFile {
    * A name that the command derived and the user never typed, such as {@code FILE.sig}. A link of
    * that name may have come with an unpacked archive, and may lead to a key.
    *
-   * @throws CommandFailure if it is a symbolic link
+   * @throws AdminException if it is a symbolic link
    */
   public static String derived(String name) {
     if (Files.isSymbolicLink(Path.of(name))) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          name + " is a symbolic link: remove it, or name the output with --output");
+      throw new AdminException(
+          Reason.LOCAL, name + " is a symbolic link: remove it, or name the output with --output");
     }
     return name;
   }
@@ -115,7 +111,7 @@ public final class OutputFile {
     // The kernel follows the links first, so that its rules for links in shared folders apply.
     Optional<BasicFileAttributes> found = attributes(given);
     if (name.endsWith("/") || found.filter(BasicFileAttributes::isDirectory).isPresent()) {
-      throw new CommandFailure(ExitCode.LOCAL, name + " is a directory: name a file");
+      throw new AdminException(Reason.LOCAL, name + " is a directory: name a file");
     }
     Path target = Streams.followLinks(given);
     if (Streams.isDescriptor(target)) {
@@ -148,8 +144,8 @@ public final class OutputFile {
     }
     for (Path input : inputs) {
       if (Files.exists(input) && Files.isSameFile(path, input)) {
-        throw new CommandFailure(
-            ExitCode.LOCAL,
+        throw new AdminException(
+            Reason.LOCAL,
             (isStandardOutput() ? "standard output" : name)
                 + " is the same file as the input "
                 + input
@@ -160,10 +156,10 @@ public final class OutputFile {
 
   private void requireWritableFolder() {
     if (!Files.isDirectory(folder())) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           "cannot write %s: the directory %s does not exist%s. Create it, or name another output"
-              .formatted(name, folder(), FailureHandler.workingFolderHint()));
+              .formatted(name, folder(), Streams.workingFolderHint()));
     }
     try {
       Files.delete(temporary());
@@ -206,20 +202,11 @@ public final class OutputFile {
    */
   public OutputFile apartFromJson(boolean json) {
     if (json && isStandardOutput()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           "--format json and the result both need standard output: use --output FILE");
     }
     return this;
-  }
-
-  /** Prints a line for the user: on standard error if the result takes standard output. */
-  public void report(String line) {
-    if (isStandardOutput()) {
-      Console.say(line);
-    } else {
-      Console.print(line);
-    }
   }
 
   /** Returns the first few KiB of an existing file that is not empty. */
@@ -249,8 +236,8 @@ public final class OutputFile {
    */
   public void requireReplaceable(Predicate<Octets> equivalent) {
     if (existing != Existing.REPLACE && content().filter(equivalent.negate()).isPresent()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           name
               + " exists with different content and was not changed; "
               + (existing == Existing.KEEP ? "name another output" : "use --force or --output"));
@@ -316,7 +303,7 @@ public final class OutputFile {
     try (InputStream in = Files.newInputStream(result)) {
       if (isStandardOutput()) {
         for (byte[] piece = in.readNBytes(PIECE); piece.length > 0; piece = in.readNBytes(PIECE)) {
-          Console.bytes(piece);
+          Streams.writeToStandardOutput(piece);
         }
       } else {
         try (OutputStream out = Streams.open(path, Streams.READER_WAIT)) {
@@ -337,7 +324,7 @@ public final class OutputFile {
       throws InterruptedException {
     try {
       if (isStandardOutput()) {
-        Console.bytes(result.toByteArray());
+        Streams.writeToStandardOutput(result.toByteArray());
       } else if (kind == Kind.STREAM) {
         Streams.write(path, result.toByteArray(), Streams.READER_WAIT);
       } else if (existing == Existing.REPLACE
@@ -378,9 +365,9 @@ public final class OutputFile {
     return Files.createTempFile(folder(), ".countersign-", ".tmp");
   }
 
-  private static CommandFailure unwritable(String name, String reason) {
-    return new CommandFailure(
-        ExitCode.LOCAL, "cannot write " + name + ": " + reason + ". Name another output");
+  private static AdminException unwritable(String name, String reason) {
+    return new AdminException(
+        Reason.LOCAL, "cannot write " + name + ": " + reason + ". Name another output");
   }
 
   /** Returns the cause without the file's name, which may be that of a temporary file. */

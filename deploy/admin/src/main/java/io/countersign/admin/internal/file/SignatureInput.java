@@ -1,7 +1,5 @@
-package io.countersign.deploy.cli.internal.file;
+package io.countersign.admin.internal.file;
 
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -37,7 +35,7 @@ public final class SignatureInput {
    * Reads and decodes a signature. A binary file is returned whatever its length.
    *
    * @param isLength accepts the lengths in bytes that a signature can have
-   * @throws CommandFailure {@link ExitCode#BAD_SIGNATURE} if the file is in another format
+   * @throws VerificationException if the file is in another format
    */
   public static Octets read(Path file, IntPredicate isLength) throws IOException {
     byte[] raw;
@@ -84,7 +82,7 @@ public final class SignatureInput {
     }
   }
 
-  private static CommandFailure refused(Path file, String why) {
-    return new CommandFailure(ExitCode.BAD_SIGNATURE, file + " " + why);
+  private static VerificationException refused(Path file, String why) {
+    return new VerificationException(VerificationException.Kind.BAD_SIGNATURE, file + " " + why);
   }
 }

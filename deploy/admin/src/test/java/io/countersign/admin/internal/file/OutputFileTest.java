@@ -1,11 +1,10 @@
-package io.countersign.deploy.cli.internal.file;
+package io.countersign.admin.internal.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.AdminException;
-import io.countersign.admin.internal.file.Streams;
-import io.countersign.deploy.cli.internal.file.OutputFile.Existing;
+import io.countersign.admin.internal.file.OutputFile.Existing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,5 @@
-package io.countersign.deploy.cli.internal.file;
+package io.countersign.admin.internal.file;
 
-import io.countersign.admin.internal.file.Streams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,8 +1,7 @@
-package io.countersign.deploy.cli.internal.file;
+package io.countersign.admin.internal.file;
 
-import io.countersign.admin.internal.file.Streams;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.client.Document;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,7 +38,7 @@ public record DocumentSource(String argument) {
   public static Path filePath(String file) {
     Path path = Path.of(file);
     if (Files.isDirectory(path)) {
-      throw new CommandFailure(ExitCode.LOCAL, path + " is a directory: name a file");
+      throw new AdminException(Reason.LOCAL, path + " is a directory: name a file");
     }
     return path;
   }
