@@ -1,8 +1,10 @@
 package io.countersign.admin.internal.change;
 
 import io.countersign.client.Outcome;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The result of a change to a ring.
@@ -14,6 +16,21 @@ import java.util.Map;
  */
 public record ChangeResult(
     Outcome outcome, long record, String hash, List<String> behind, Map<String, Object> details) {
+  static final String REQUEST = "request";
+  static final String UNLOCK_REQUESTS = "unlockRequests";
+
+  /** Returns the id of the request that was refused or still waits. */
+  public Optional<String> request() {
+    return Optional.ofNullable(details.get(REQUEST)).map(String::valueOf);
+  }
+
+  /** Returns the ids of the requests by which locked keys follow a change of cards. */
+  public List<String> unlockRequests() {
+    return details.get(UNLOCK_REQUESTS) instanceof Collection<?> ids
+        ? ids.stream().map(String.class::cast).toList()
+        : List.of();
+  }
+
   public boolean isDone() {
     return outcome == Outcome.DONE;
   }

@@ -160,7 +160,7 @@ public final class KeyDealing {
     long json =
         Json.write(ring.record()).length + added.stream().mapToLong(PublicDataSize::of).sum();
     if (json / 3 * 4 > Wire.MAX_CONTENT) { // A record is signed in base64.
-      updater.requireVersion(2, RingUpdater.TOO_LARGE);
+      updater.requireVersion(2, RecordFormat.TOO_LARGE);
     }
     return plan;
   }

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.change;
 
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.unlock.UnlockRequests;
+import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.LocksView;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.Configuration;
@@ -31,7 +32,7 @@ final class LockRenewal {
 
   /**
    * Files a request for each key whose locks became stale since a configuration. The record is
-   * already active, so a failure here only prints the next step.
+   * already active, so a failure here only reports the next step.
    *
    * @return the ids of the requests
    */
@@ -50,7 +51,7 @@ final class LockRenewal {
           settled(
               keys,
               () -> {
-                Thread.sleep(POLL.toMillis());
+                Deadline.never().pause(POLL);
                 return session.api().locks();
               });
       for (String key : keys) {

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.change;
 
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.deploy.client.ApiClient;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /** Carries signed configuration records between a requester, the coordinator and local nodes. */
 public final class RecordDelivery {
@@ -106,7 +106,7 @@ public final class RecordDelivery {
    * valid depends on whether the record arrived.
    */
   void submit(String text) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + SUBMIT_TIMEOUT.toNanos();
+    Deadline deadline = Deadline.after(SUBMIT_TIMEOUT);
     boolean accepted = false;
     ApiClient api = session.api();
     while (true) {
@@ -117,7 +117,7 @@ public final class RecordDelivery {
         }
         return;
       } catch (ApiException e) {
-        if (!e.transientFailure() || System.nanoTime() - deadline > 0) {
+        if (!e.transientFailure() || deadline.hasPassed()) {
           throw e;
         }
         if (!accepted) {
@@ -125,7 +125,7 @@ public final class RecordDelivery {
           accepted = true;
         }
         api = api == session.api() ? session.newConnection() : session.api();
-        TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+        deadline.pause(POLL);
       }
     }
   }
@@ -138,10 +138,10 @@ public final class RecordDelivery {
    */
   List<String> awaitApplied() throws InterruptedException {
     List<String> behind;
-    long deadline = System.nanoTime() + APPLY_TIMEOUT.toNanos();
+    Deadline deadline = Deadline.after(APPLY_TIMEOUT);
     ApiClient api = session.newConnection();
     do {
-      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+      deadline.pause(POLL);
       try {
         behind =
             api.status().devices().stream()
@@ -154,7 +154,7 @@ public final class RecordDelivery {
         }
         behind = List.of("coordinator");
       }
-    } while (!behind.isEmpty() && System.nanoTime() - deadline < 0);
+    } while (!behind.isEmpty() && !deadline.hasPassed());
     if (!behind.isEmpty()) {
       session
           .listener()
@@ -170,7 +170,7 @@ public final class RecordDelivery {
    * @return false, and says what is missing, if the time is up first
    */
   boolean awaitStatements() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + APPLY_TIMEOUT.toNanos();
+    Deadline deadline = Deadline.after(APPLY_TIMEOUT);
     ApiClient api = session.newConnection();
     Map<String, List<String>> awaited;
     while (true) {
@@ -187,10 +187,10 @@ public final class RecordDelivery {
         }
       }
       awaited = awaited(session.ring().snapshot(), statements);
-      if (awaited.isEmpty() || System.nanoTime() - deadline >= 0) {
+      if (awaited.isEmpty() || deadline.hasPassed()) {
         break;
       }
-      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+      deadline.pause(POLL);
     }
     awaited.forEach(
         (key, devices) ->

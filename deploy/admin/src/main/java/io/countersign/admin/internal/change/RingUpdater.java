@@ -5,32 +5,17 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.Outcome;
-import io.countersign.coordinator.RequestView;
-import io.countersign.deploy.client.ApiException;
-import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Purposes;
-import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.internal.MemberCertificate;
-import io.countersign.protocol.evidence.internal.RecordName;
-import io.countersign.protocol.evidence.internal.Renewal;
-import io.countersign.protocol.evidence.internal.Roster;
-import io.countersign.protocol.evidence.internal.Versions;
-import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,13 +25,11 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies a change to a ring: drafts the next configuration record, has the admin key sign it like
- * any document, submits it to the coordinator, and waits until the nodes apply it (I3). Approval
- * may take days; the same change, applied again, continues where it stopped.
+ * The driver of a change to a ring. It drafts the next configuration record, has the admin key sign
+ * it like any document, submits it to the coordinator, and waits until the nodes apply it (I3).
+ * Approval may take days; the same change, applied again, continues where it stopped.
  */
 public final class RingUpdater implements AutoCloseable {
-  /** The usual reason for records of version 2. */
-  public static final String TOO_LARGE = "a record of version 1 would be longer than 1 MiB";
 
   public static final String NOT_CONFIRMED =
       "not confirmed, so nothing was changed: answer yes, or add --yes";
@@ -58,13 +41,14 @@ public final class RingUpdater implements AutoCloseable {
   private final RecordDelivery delivery;
   private final Drafts drafts;
   private final Signatures signatures;
+  private final RecordFormat format;
+  private final RecordProposal proposal;
   private final Map<String, Object> reported = new LinkedHashMap<>();
   private final Set<String> unlocks = new TreeSet<>();
   private Step whenSigned = () -> {};
   private Step whenActive = () -> {};
   private UnaryOperator<ConfigurationDiff> shortened = UnaryOperator.identity();
   private List<String> behind = List.of();
-  private int earliestVersion = RingRecord.VERSION;
   private boolean confirmed;
   private boolean revokes;
   private Outcome outcome = Outcome.DONE;
@@ -75,7 +59,7 @@ public final class RingUpdater implements AutoCloseable {
     RingChange of(Ring ring);
   }
 
-  /** Further work of a command. */
+  /** Further work of a change. */
   @FunctionalInterface
   public interface Step {
     void run() throws IOException, InterruptedException;
@@ -88,6 +72,8 @@ public final class RingUpdater implements AutoCloseable {
     this.delivery = new RecordDelivery(session, folder);
     this.drafts = new Drafts(session.keys().records().path(), clock);
     this.signatures = new Signatures(session, asked.timeout(), clock);
+    this.format = new RecordFormat(session, folder, drafts);
+    this.proposal = new RecordProposal(session, asked, drafts, format, signatures, delivery);
   }
 
   /** Opens the requester's keys and fetches the records that it lacks. */
@@ -141,7 +127,7 @@ public final class RingUpdater implements AutoCloseable {
     whenActive = step;
   }
 
-  /** Lets the command succeed only once no key could sign under an earlier record. */
+  /** Lets the change succeed only once no key could sign under an earlier record. */
   public RingUpdater revoking() {
     revokes = true;
     return this;
@@ -152,7 +138,7 @@ public final class RingUpdater implements AutoCloseable {
     shortened = shortening;
   }
 
-  /** Returns how long the command waits for each of its stages. */
+  /** Returns how long a change waits for each of its stages. */
   public Duration timeout() {
     return asked.timeout();
   }
@@ -180,22 +166,7 @@ public final class RingUpdater implements AutoCloseable {
    * @throws AdminException naming the nodes that are older or unknown, and the next step
    */
   public void requireVersion(int version, String reason) throws IOException, InterruptedException {
-    requireReaders(session.ring().record(), version, reason);
-    earliestVersion = Math.max(earliestVersion, version);
-  }
-
-  /**
-   * Checks that all nodes read a format version. A version that the ring already uses passes, even
-   * if nodes are down.
-   */
-  private void requireReaders(RingRecord record, int version, String reason)
-      throws IOException, InterruptedException {
-    if (version > Math.max(earliestVersion, ring().formatVersion())) {
-      RecordReaders.of(session, folder()).require(record, version, reason);
-      progress(
-          "this needs records of version %s, because %s; requesters, approvers and each machine's installed package have to upgrade too"
-              .formatted(version, reason));
-    }
+    format.require(version, reason);
   }
 
   /** Has the listener confirm what is about to happen. {@link #apply} does not ask again. */
@@ -236,7 +207,7 @@ public final class RingUpdater implements AutoCloseable {
             renewLocksOfFinished();
           } else {
             Configuration before = ring().configuration();
-            signAndSubmit(wanted.get(), warnings);
+            proposal.signAndSubmit(wanted.get(), warnings, shortened, this::confirm);
             whenSigned.run();
             behind = delivery.awaitApplied();
             progress(
@@ -268,7 +239,7 @@ public final class RingUpdater implements AutoCloseable {
   private void renewLocks(Configuration before) throws IOException, InterruptedException {
     unlocks.addAll(LockRenewal.file(session, before));
     if (!unlocks.isEmpty()) {
-      report("unlockRequests", unlocks);
+      report(ChangeResult.UNLOCK_REQUESTS, unlocks);
     }
   }
 
@@ -285,7 +256,7 @@ public final class RingUpdater implements AutoCloseable {
   /** Reports why a request is not signed. */
   public ChangeResult result(Signatures.Unsigned unsigned) {
     progress(String.valueOf(unsigned.getMessage()));
-    report("request", unsigned.request());
+    report(ChangeResult.REQUEST, unsigned.request());
     return result(unsigned.outcome());
   }
 
@@ -306,63 +277,6 @@ public final class RingUpdater implements AutoCloseable {
     }
   }
 
-  /** Has the changes signed and submits them, split over as many records as they need. */
-  private void signAndSubmit(Configuration wanted, List<String> warnings)
-      throws IOException, InterruptedException {
-    Duration validity = validity();
-    Optional<Configuration> begun = drafts.begun(ring(), wanted);
-    Configuration content = begun.orElse(wanted);
-    if (earliestVersion < Versions.PROOFS && ring().formatVersion() < Versions.PROOFS) {
-      chooseVersion(content, begun.isPresent());
-    }
-    int version = RecordDraft.of(ring(), content, earliestVersion, Wire.MAX_CONTENT).version();
-    requireReaders(withPresentParties(content.record()), version, whyNotVersion1(content, version));
-    List<String> lines =
-        new ArrayList<>(ChangeSummary.lines(ring().configuration(), content, shortened));
-    lines.addAll(warnings);
-    List<String> reminders = LockChanges.reminders(ring().configuration(), content);
-    if (!reminders.isEmpty()) {
-      LockChanges.requireOpenable(ring().configuration(), content, session.api().locks());
-      lines.addAll(reminders);
-    }
-    if (!warnings.isEmpty() || (begun.isEmpty() && version >= AccessPolicy.RECORD_VERSION)) {
-      confirm(lines);
-    } else {
-      lines.forEach(this::progress);
-    }
-    drafts.keep(ring(), content, version);
-    Map<String, Octets> consents;
-    try {
-      consents = Consents.obtain(session, signatures, content, version);
-    } catch (ApiException e) {
-      if (e.refused() && isAppliedMeanwhile(content)) {
-        return;
-      }
-      throw e;
-    }
-    while (signNextPart(content, consents, validity) > 0) {
-      delivery.awaitApplied();
-      content =
-          new Configuration(RecordDraft.following(ring(), content.record()), content.policy());
-      drafts.keep(ring(), content, version);
-    }
-  }
-
-  /** A begun change keeps its version, and so its approvals. */
-  private void chooseVersion(Configuration content, boolean begun)
-      throws IOException, InterruptedException {
-    RingRecord present = withPresentParties(content.record());
-    Optional<String> reason =
-        new Version4(ring(), content, RecordReaders.of(session, folder()), session.listener())
-            .reason(present, begun);
-    if (begun && drafts.version(ring(), content) >= Versions.PROOFS) {
-      earliestVersion = Versions.PROOFS;
-    } else if (reason.isPresent()) {
-      requireReaders(present, Versions.PROOFS, reason.get());
-      earliestVersion = Versions.PROOFS;
-    }
-  }
-
   /** Has the record approved again, and signed, that devices are bound to. */
   public ChangeResult finishPromised() throws IOException, InterruptedException {
     return run(
@@ -379,21 +293,7 @@ public final class RingUpdater implements AutoCloseable {
           confirm(
               ChangeSummary.lines(before, AdminDocument.proposedConfiguration(document, ring())));
           long sequence = ring().sequence() + 1;
-          // Under the ordinary name, devices that have not voted for it can take part too.
-          Roster roster = Roster.of(before);
-          boolean expired =
-              roster.administeringDevices(clock.instant().getEpochSecond())
-                  < roster.administeringDevices(0);
-          String name = expired ? Renewal.resumingName(ring()) : RecordName.ordinary(ring());
-          Requests.Wish wish = signatures.ofAdminKey(name, document, Purposes.ADMIN, validity());
-          try {
-            delivery.submit(AdminDocument.signed(document, signatures.obtain(wish).toByteArray()));
-          } catch (ApiException e) {
-            fetch();
-            if (!e.refused() || ring().sequence() < sequence) {
-              throw e;
-            }
-          }
+          proposal.signAndSubmitPromised(document, clock);
           behind = delivery.awaitApplied();
           progress("record %d of ring %s is active".formatted(sequence, ring().name()));
           if (!delivery.awaitStatements()) {
@@ -402,90 +302,6 @@ public final class RingUpdater implements AutoCloseable {
           signatures.forgetObtained();
           renewLocks(before);
         });
-  }
-
-  /** The coordinator applies a signed record by itself, and then refuses its repeated consents. */
-  private boolean isAppliedMeanwhile(Configuration content)
-      throws IOException, InterruptedException {
-    delivery.fetch();
-    return drafts.isFinished(ring(), content);
-  }
-
-  /**
-   * Returns a draft without the parties that it adds. Those, and the ones that it revokes, cannot
-   * be asked which format they read.
-   */
-  private RingRecord withPresentParties(RingRecord draft) {
-    return new RingRecord(
-        draft.v(),
-        draft.ring(),
-        draft.sequence(),
-        draft.previous(),
-        draft.issued(),
-        draft.parties().subList(0, ring().parties().size()),
-        draft.agents(),
-        draft.keys(),
-        draft.guards());
-  }
-
-  /** Returns the number of records that the change needs after this one. */
-  private int signNextPart(Configuration content, Map<String, Octets> consents, Duration validity)
-      throws IOException, InterruptedException {
-    RecordDraft draft =
-        RecordDraft.of(ring(), content, consents, earliestVersion, Wire.MAX_CONTENT);
-    if (draft.remaining() > 0) {
-      progress(
-          "this change is too large for one record: record %s and %s more have to be approved"
-              .formatted(content.record().sequence(), draft.remaining()));
-    }
-    String name = asked.isNotLocal() ? RecordName.ordinary(ring()) : RecordName.of(ring(), draft);
-    Requests.Wish wish =
-        signatures.ofAdminKey(name, draft.unsigned().octets(), Purposes.ADMIN, validity);
-    settleCompetitors(wish);
-    try {
-      delivery.submit(draft.unsigned().with(signatures.obtain(wish).toByteArray()).text());
-    } catch (ApiException e) {
-      // The coordinator applies a signed record by itself, and then refuses the repeated request.
-      if (!e.refused() || !delivery.isApplied(content.record().sequence(), draft.unsigned())) {
-        throw e;
-      }
-    }
-    return draft.remaining();
-  }
-
-  /** Names or cancels this requester's open requests for other records of the same number. */
-  private void settleCompetitors(Requests.Wish wish) throws IOException, InterruptedException {
-    if (!asked.replacesPending() && ring().policy().people().isEmpty()) {
-      return;
-    }
-    String own = session.requests().of(wish).id().hex();
-    for (RequestView other : session.api().requests()) {
-      boolean competes =
-          !other.over()
-              && !other.id().equals(own)
-              && other.key().equals(RingRecord.SWA)
-              && other.name().contains("-" + (ring().sequence() + 1) + "-")
-              && !other.name().startsWith(MemberCertificate.NAME_PREFIX)
-              && other.requester().equals(session.config().requester());
-      if (competes && asked.replacesPending()) {
-        progress(
-            "the earlier change, request %s, is %s"
-                .formatted(other.id(), session.api().cancel(other.id()).state()));
-      } else if (competes) {
-        progress(
-            "another change still waits, request %s. Whichever is approved first ends the other, whose command must then be run again; --replace-pending cancels it now"
-                .formatted(other.id()));
-      }
-    }
-  }
-
-  private String whyNotVersion1(Configuration content, int version) {
-    if (version >= AccessPolicy.RECORD_VERSION) {
-      return "it changes members or their rights";
-    }
-    return RingChange.unsigned(ring(), content.record()).input().length() > Wire.MAX_CONTENT
-        ? TOO_LARGE
-        : "one of its keys is of that version";
   }
 
   @Override

@@ -35,7 +35,7 @@ public final class WaitingNote {
     PrivateFiles.replace(file, line + "\n");
   }
 
-  /** Removes the note unless the command is to be repeated, and returns the exit code. */
+  /** Removes the note unless the command is to be repeated, and returns the result. */
   public ChangeResult endWith(ChangeResult result) throws IOException {
     if (!result.outcome().isUnfinished()) {
       Files.deleteIfExists(file);

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.change;
 
+import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -67,5 +68,25 @@ public final class ChangeOptions {
   public RingUpdater open(RingOptions options) throws IOException, InterruptedException {
     return RingUpdater.open(
         options.existing(), settings(), confirmation.listener(options.isNonInteractive()));
+  }
+
+  /** A library call that changes the ring. */
+  @FunctionalInterface
+  public interface Operation {
+    ChangeResult on(RingUpdater updater) throws IOException, InterruptedException;
+  }
+
+  /** Opens the ring, runs an operation, prints its result and returns the exit code. */
+  public int run(RingOptions options, Operation operation)
+      throws IOException, InterruptedException {
+    try (RingUpdater updater = open(options)) {
+      return options.report(operation.on(updater));
+    }
+  }
+
+  /** Like {@link #run}, for a change that needs no further step. */
+  public int apply(RingOptions options, RingUpdater.Change change, String done)
+      throws IOException, InterruptedException {
+    return run(options, updater -> updater.apply(change, done));
   }
 }
