@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.device;
 
-import io.countersign.admin.internal.member.NewDevice;
+import io.countersign.admin.internal.device.NewDevice;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;

@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.admin.internal.member.ConfigFile;
-import io.countersign.admin.internal.member.MachineCards;
+import io.countersign.admin.internal.host.ConfigFile;
+import io.countersign.admin.internal.host.MachineCards;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.PinFile;
 import io.countersign.agent.internal.CardLocation;

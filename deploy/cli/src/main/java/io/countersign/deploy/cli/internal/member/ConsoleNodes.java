@@ -2,7 +2,7 @@ package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.member.ConfigFile;
+import io.countersign.admin.internal.host.ConfigFile;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;

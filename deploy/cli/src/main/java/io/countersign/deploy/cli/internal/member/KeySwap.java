@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.admin.internal.member.ConfigFile;
+import io.countersign.admin.internal.host.ConfigFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;

@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.admin.internal.member.MachineCards;
-import io.countersign.admin.internal.member.NewDevice;
+import io.countersign.admin.internal.host.MachineCards;
+import io.countersign.admin.internal.device.NewDevice;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;

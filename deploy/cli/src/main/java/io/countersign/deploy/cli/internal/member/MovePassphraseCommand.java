@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.member;
 
 import com.typesafe.config.ConfigUtil;
-import io.countersign.admin.internal.member.ConfigFile;
+import io.countersign.admin.internal.host.ConfigFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;

@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.member;
 
 import com.typesafe.config.ConfigUtil;
-import io.countersign.admin.internal.member.ConfigFile;
+import io.countersign.admin.internal.host.ConfigFile;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.coordinator.shared.Database;
 import io.countersign.deploy.cli.CommandFailure;

@@ -3,7 +3,7 @@ package io.countersign.deploy.cli.internal.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.admin.internal.member.NewDevice;
+import io.countersign.admin.internal.device.NewDevice;
 import io.countersign.deploy.cli.internal.member.LocalDevices;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Custody;

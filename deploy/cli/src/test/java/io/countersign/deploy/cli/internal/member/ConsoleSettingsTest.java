@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.countersign.admin.internal.member.ConfigFile;
+import io.countersign.admin.internal.host.ConfigFile;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
 import java.nio.file.Files;

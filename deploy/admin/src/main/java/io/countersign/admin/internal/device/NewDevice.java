@@ -1,4 +1,4 @@
-package io.countersign.admin.internal.member;
+package io.countersign.admin.internal.device;
 
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.RingRecord;

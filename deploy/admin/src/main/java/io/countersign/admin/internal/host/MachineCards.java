@@ -1,4 +1,4 @@
-package io.countersign.admin.internal.member;
+package io.countersign.admin.internal.host;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.CardLocation;

@@ -1,4 +1,4 @@
-package io.countersign.admin.internal.member;
+package io.countersign.admin.internal.host;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
