@@ -1,4 +1,7 @@
-/** Accounts of approvers whose keys a node holds. */
+/**
+ * The web consoles on this machine, and their accounts. {@code Placement} says which node may serve
+ * a person, and {@code Account} is what the key store and the record say about them.
+ */
 @NullMarked
 package io.countersign.admin.internal.agent;
 

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
  *
  * @param has true for the name of such a node
  * @param canSign true if every key can sign with the nodes that are up
- * @param patience how long to wait for them if a key cannot
+ * @param timeout how long to wait for them if a key cannot
  */
 public record OtherMachines(
-    Predicate<String> has, Predicate<StatusView> canSign, Duration patience) {
+    Predicate<String> has, Predicate<StatusView> canSign, Duration timeout) {
   public static final OtherMachines NONE =
       new OtherMachines(node -> false, status -> true, Duration.ZERO);
 

@@ -1,4 +1,4 @@
-/** Creating and starting a ring on this machine. */
+/** Creating a ring on this machine, waiting for its start, and reading its status. */
 @NullMarked
 package io.countersign.admin.internal.ring;
 

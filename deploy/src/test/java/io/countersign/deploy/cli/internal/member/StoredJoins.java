@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.join.Welcome;
+import io.countersign.admin.internal.party.DeviceRequest;
+import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.ring.RingWarnings;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.TestRing;
 import io.countersign.deploy.cli.internal.admin.GuardOptions;
@@ -116,7 +117,7 @@ class NewRingOptionsTest {
   void aRingWithoutAGuardIsSaidToHaveNone() throws Exception {
     RingFolder folder = make(plan("--heartbeat-sources", "0"));
 
-    assertThat(NewRingOptions.unguarded(ring(folder)).orElseThrow()).contains("NO GUARD");
+    assertThat(RingWarnings.unguarded(ring(folder)).orElseThrow()).contains("NO GUARD");
     assertThat(DemoProcesses.lines(ring(folder))).anyMatch(line -> line.contains("NO GUARD"));
     assertThat(ring(folder).guard("amber")).isEmpty();
     assertThat(Files.readString(folder.node("amber").config())).doesNotContain("guard");

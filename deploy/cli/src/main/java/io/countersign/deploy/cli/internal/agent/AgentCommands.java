@@ -1,7 +1,9 @@
 package io.countersign.deploy.cli.internal.agent;
 
+import io.countersign.admin.internal.agent.Account;
+import io.countersign.admin.internal.agent.ConsoleNodes;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.member.ConsoleNodes;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -46,7 +48,8 @@ public final class AgentCommands {
 
     @Override
     public Integer call() throws IOException {
-      List<Account> accounts = Account.all(new ConsoleNodes(options));
+      List<Account> accounts =
+          Account.all(new ConsoleNodes(new RingHome(options.home(), options.ring(), Console::say)));
       if (options.json()) {
         Console.json(Map.of("accounts", accounts.stream().map(Account::view).toList()));
       } else if (accounts.isEmpty()) {
@@ -80,7 +83,9 @@ public final class AgentCommands {
 
     @Override
     public Integer call() throws IOException {
-      List<ConsoleNodes.Node> nodes = new ConsoleNodes(options).serving(node);
+      List<ConsoleNodes.Node> nodes =
+          new ConsoleNodes(new RingHome(options.home(), options.ring(), Console::say))
+              .serving(node);
       confirmation.require(
           List.of("The stored key of " + name + " will be erased, and cannot be restored."),
           options.isNonInteractive());

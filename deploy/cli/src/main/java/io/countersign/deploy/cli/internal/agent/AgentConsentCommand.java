@@ -1,13 +1,15 @@
 package io.countersign.deploy.cli.internal.agent;
 
+import io.countersign.admin.internal.agent.Account;
+import io.countersign.admin.internal.agent.ConsoleNodes;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.admin.internal.policy.PersonChange;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.member.ConsoleNodes;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
@@ -78,7 +80,11 @@ final class AgentConsentCommand implements Callable<Integer> {
     if (propose ? !output.isEmpty() : !keys.isEmpty()) {
       throw Names.mistake("--key goes only with --propose, and --output only without it");
     }
-    Account account = Account.named(new ConsoleNodes(options).serving(node), name);
+    Account account =
+        Account.named(
+            new ConsoleNodes(new RingHome(options.home(), options.ring(), Console::say))
+                .serving(node),
+            name);
     if (!account.entry().consented()) {
       account =
           new Account(

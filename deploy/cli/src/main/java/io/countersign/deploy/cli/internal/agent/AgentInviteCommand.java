@@ -1,10 +1,11 @@
 package io.countersign.deploy.cli.internal.agent;
 
+import io.countersign.admin.internal.agent.ConsoleNodes;
 import io.countersign.admin.internal.agent.Placement;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.member.ConsoleNodes;
 import io.countersign.deploy.cli.internal.member.InvitationTerm;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -63,7 +64,12 @@ final class AgentInviteCommand implements Callable<Integer> {
     if (viewer != device.isEmpty()) {
       throw Names.mistake("give either --device for an approver, or --viewer");
     }
-    ConsoleNodes nodes = new ConsoleNodes(options);
+    ConsoleNodes nodes =
+        new ConsoleNodes(
+            new RingHome(
+                options.home(),
+                options.ring(),
+                change.confirmation().listener(options.isNonInteractive())));
     Ring ring = nodes.ring();
     requireFreeName(ring);
     List<String> devices = viewer ? List.of() : Names.devices(ring, List.of(device));
@@ -71,7 +77,7 @@ final class AgentInviteCommand implements Callable<Integer> {
     String host = chosen.orElseGet(() -> ConsoleNodes.unusedName(ring));
     if (chosen.isEmpty()) {
       Console.say("no agents' node here may serve " + name + ", so the ring gets " + host);
-      int exit = FailureHandler.exit(nodes.add(host, change).outcome()).code();
+      int exit = FailureHandler.exit(nodes.add(host, change.settings()).outcome()).code();
       if (exit != ExitCode.DONE.code()) {
         if (options.json()) {
           Console.json(Map.of("exit", exit, "node", host));

@@ -1,7 +1,6 @@
 /**
- * The {@code agent} commands, with which a node's operator manages the accounts of its web console.
- * They work on the key store's folder, so they run on the node's machine. {@code Placement} chooses
- * the node, and {@code Account} is what the folder and the record say about one person.
+ * The commands with which a node's operator manages the accounts of its web console. They work on
+ * the key store's folder, so they run on the node's machine.
  */
 @NullMarked
 package io.countersign.deploy.cli.internal.agent;

@@ -3,10 +3,10 @@ package io.countersign.deploy.cli.internal.backup;
 import io.countersign.admin.internal.backup.Parties;
 import io.countersign.admin.internal.backup.Ticket;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.member.Installer;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.LocalRing;
@@ -77,7 +77,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "two of the backups are of the same party: name only its newest");
     }
-    Path workspace = Restorer.workspace(Installer.requireOwn(options.home()), options.ring());
+    Path workspace = Restorer.workspace(RingHome.requireOwn(options.home()), options.ring());
     List<Ticket> tickets = new ArrayList<>();
     try (ProcessLock held =
         ProcessLock.acquire(

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.call;
 
+import io.countersign.admin.internal.member.LocalService;
 import io.countersign.client.service.ServiceClient;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.member.LocalService;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;

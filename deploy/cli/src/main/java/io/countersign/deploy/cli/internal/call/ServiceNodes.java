@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.call;
 
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.member.ConfigureCommand;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.RingFolder;
@@ -47,7 +47,7 @@ public final class ServiceNodes {
   private static List<NodeFolder> withoutRevoked(List<NodeFolder> services) throws IOException {
     List<NodeFolder> left = new ArrayList<>(services);
     for (NodeFolder service : services) {
-      Ring ring = ConfigureCommand.ringOf(NodeConfigReader.read(service.config()));
+      Ring ring = RingHome.ringOf(NodeConfigReader.read(service.config()));
       left.removeIf(one -> ring.party(one.name()).filter(Ring.Party::revoked).isPresent());
     }
     return left;

@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.card;
 
+import io.countersign.admin.internal.host.HeldKeyNodes;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.agent.internal.held.HeldAnswer;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.member.HeldKeyNodes;
-import io.countersign.deploy.cli.internal.member.Installer;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -43,9 +43,10 @@ final class DestroyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Name.require("agent", name);
-    Installer.requireOwn(options.home());
+    RingHome.requireOwn(options.home());
     List<HeldKeyNodes.Node> here =
-        new HeldKeyNodes(options).all().stream().filter(one -> one.service().isPresent()).toList();
+        new HeldKeyNodes(new RingHome(options.home(), options.ring(), Console::say))
+            .all().stream().filter(one -> one.service().isPresent()).toList();
     if (here.isEmpty()) {
       throw new CommandFailure(
           ExitCode.LOCAL,

@@ -1,9 +1,11 @@
 package io.countersign.deploy.cli.internal.card;
 
+import io.countersign.admin.internal.host.HeldKeyNodes;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.member.HeldKeyNodes;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.internal.Invitation;
 import io.countersign.protocol.evidence.Name;
 import java.io.IOException;
@@ -49,7 +51,7 @@ public final class HeldOptions {
           "node %s is not on this machine: have its operator run 'countersign node invite NODE %s', and name that file with --invitation"
               .formatted(Name.printable(node), name));
     }
-    return new HeldKeyNodes(options)
+    return new HeldKeyNodes(new RingHome(options.home(), options.ring(), Console::say))
         .invite(node, name, Clock.systemUTC().instant().plus(OWN_INVITATION));
   }
 }

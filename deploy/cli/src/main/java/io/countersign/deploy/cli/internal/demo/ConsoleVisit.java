@@ -1,7 +1,9 @@
 package io.countersign.deploy.cli.internal.demo;
 
+import io.countersign.admin.internal.agent.ConsoleNodes;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.policy.PersonChange;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.agent.internal.console.ConsoleFolder;
@@ -9,7 +11,6 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.console.ConsoleNode;
-import io.countersign.deploy.cli.internal.member.ConsoleNodes;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
@@ -48,7 +49,8 @@ final class ConsoleVisit {
   /** Switches on the console of one node of a ring that has not started yet. */
   ConsoleVisit(RingOptions options) throws IOException {
     this.options = options;
-    ConsoleNodes nodes = new ConsoleNodes(options);
+    ConsoleNodes nodes =
+        new ConsoleNodes(new RingHome(options.home(), options.ring(), Console::say));
     this.node = nodes.switchOn(nodes.all().get(0).name());
   }
 

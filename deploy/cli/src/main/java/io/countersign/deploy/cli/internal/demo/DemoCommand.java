@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.demo;
 
+import io.countersign.admin.internal.ring.Readiness;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.RingMaking;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.ring.NewRingOptions;
-import io.countersign.deploy.cli.internal.ring.Readiness;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.cluster.internal.QuietStart;

@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.demo;
 
-import io.countersign.deploy.cli.internal.ring.NewRingOptions;
+import io.countersign.admin.internal.ring.RingWarnings;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.util.ArrayList;
@@ -25,8 +25,8 @@ public final class DemoProcesses {
     add(lines, ring, Role.DEVICE, devices);
     add(lines, ring, Role.HEARTBEAT, "heartbeat sources, without which no device signs; UDP");
     add(lines, ring, Role.SATELLITE, "satellites, whose permission each device needs; UDP");
-    NewRingOptions.unguarded(ring).ifPresent(lines::add);
-    NewRingOptions.unattended(ring).ifPresent(lines::add);
+    RingWarnings.unguarded(ring).ifPresent(lines::add);
+    RingWarnings.unattended(ring).ifPresent(lines::add);
     return lines;
   }
 

@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.device.DeviceChanges;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -63,16 +63,9 @@ public final class AddDeviceCommand implements Callable<Integer> {
       throw Names.mistake("--no-key goes with neither --key nor --threshold");
     }
     try (RingUpdater updater = change.open(options)) {
-      Ring ring = updater.ring();
-      Resharing resharing = new Resharing(updater, options, holders);
-      List<Ring.KeySet> keys = noKey ? List.of() : resharing.keys(keyNames, keyNames.isEmpty());
-      List<String> joining = resharing.newcomers(named, join);
-      for (String name : joining) {
-        resharing.admit(name, Order.devices(ring, ring.swa()).get(0));
-      }
-      keys.forEach(key -> resharing.order().add(key, joining, threshold));
       return options.report(
-          resharing.run(keys, joining, List.of(), "the ring has " + Names.listed(joining)));
+          new DeviceChanges(updater, options.home(), holders.settings())
+              .add(named, keyNames, noKey, threshold, join.words(options), join.output(options)));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.device;
 
+import io.countersign.admin.internal.device.HolderSettings;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -23,11 +24,7 @@ final class HolderOptions {
               + " highest quorum).")
   private Optional<Integer> quorum = Optional.empty();
 
-  List<String> approvers() {
-    return approvers.stream().map(String::strip).distinct().toList();
-  }
-
-  Optional<Integer> quorum() {
-    return quorum;
+  HolderSettings settings() {
+    return new HolderSettings(approvers, quorum);
   }
 }

@@ -1,7 +1,8 @@
 package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.policy.Names;
+import io.countersign.admin.internal.device.DeviceChanges;
+import io.countersign.admin.internal.device.HolderSettings;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import java.io.IOException;
@@ -46,19 +47,9 @@ public final class RemoveDeviceCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (RingUpdater updater = change.open(options)) {
-      if (now) {
-        updater.revoking();
-      }
-      Resharing resharing = new Resharing(updater, options, new HolderOptions());
-      List<String> leaving = named.stream().distinct().map(resharing::device).toList();
-      resharing.order().remove(leaving, threshold);
-      resharing.retire(leaving, now);
       return options.report(
-          resharing.run(
-              Order.keysOf(updater.ring(), leaving),
-              List.of(),
-              leaving,
-              "the removal of " + Names.listed(leaving) + " is ordered"));
+          new DeviceChanges(updater, options.home(), HolderSettings.DEFAULT)
+              .remove(named, threshold, now));
     }
   }
 }

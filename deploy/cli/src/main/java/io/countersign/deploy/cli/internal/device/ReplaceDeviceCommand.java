@@ -1,12 +1,11 @@
 package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.policy.Names;
+import io.countersign.admin.internal.device.DeviceChanges;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,24 +47,9 @@ public final class ReplaceDeviceCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (RingUpdater updater = change.open(options)) {
-      if (now) {
-        updater.revoking();
-      }
-      Resharing resharing = new Resharing(updater, options, holders);
-      List<String> leaving = List.of(resharing.device(old));
-      String with = resharing.newcomers(List.of(typed), join).get(0);
-      if (old.equals(with)) {
-        throw Names.mistake("a device never gets new keys: give its replacement another name");
-      }
-      resharing.admit(with, old);
-      resharing.order().replace(old, with);
-      resharing.retire(leaving, now);
       return options.report(
-          resharing.run(
-              Order.keysOf(updater.ring(), List.of(old, with)),
-              List.of(with),
-              leaving,
-              "the replacement of %s with %s is ordered".formatted(old, with)));
+          new DeviceChanges(updater, options.home(), holders.settings())
+              .replace(old, typed, now, join.words(options), join.output(options)));
     }
   }
 }

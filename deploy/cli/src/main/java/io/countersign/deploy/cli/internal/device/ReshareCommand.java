@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.device.DeviceChanges;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -60,24 +60,9 @@ public final class ReshareCommand implements Callable<Integer> {
               + " change, run 'countersign admin refresh'");
     }
     try (RingUpdater updater = change.open(options)) {
-      Ring ring = updater.ring();
-      Resharing resharing = new Resharing(updater, options, holders);
-      Order order = resharing.order();
-      List<Ring.KeySet> keys = resharing.keys(named, all);
-      String names = Names.listed(keys.stream().map(Ring.KeySet::name).toList());
-      if (cancel) {
-        keys.forEach(order::cancel);
-        return options.report(
-            updater.apply(current -> order.change(), "no resharing of " + names + " is ordered"));
-      }
-      for (Ring.KeySet key : keys) {
-        order.reshare(
-            key,
-            threshold.orElse(key.record().threshold()),
-            devices.isEmpty() ? Order.devices(ring, key) : Names.devices(ring, devices));
-      }
+      DeviceChanges changes = new DeviceChanges(updater, options.home(), holders.settings());
       return options.report(
-          resharing.run(keys, List.of(), List.of(), "a resharing of " + names + " is ordered"));
+          cancel ? changes.cancel(named, all) : changes.reshare(named, all, threshold, devices));
     }
   }
 }

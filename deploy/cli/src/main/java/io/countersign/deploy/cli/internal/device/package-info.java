@@ -1,10 +1,4 @@
-/**
- * The commands that reshare keys, and that add, remove and replace signing devices.
- *
- * <p>Each builds one {@code Order}, for which {@code Holders} chooses approvers and quorums. {@code
- * Resharing} has it signed and looks after the nodes of a local ring. The coordinator carries the
- * order out, and the {@code Follower} reports on that.
- */
+/** The commands that reshare keys, and that add, remove and replace signing devices. */
 @NullMarked
 package io.countersign.deploy.cli.internal.device;
 

@@ -1,12 +1,11 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.member.RequesterAddition;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +32,7 @@ public final class AddRequesterCommand implements Callable<Integer> {
 
   @Mixin private ChangeOptions change = new ChangeOptions();
 
-  @Mixin private Handover handover = new Handover();
+  @Mixin private HandoverOptions handover = new HandoverOptions();
 
   @Parameters(paramLabel = "FILE", description = "The join request, or with --local the name.")
   private String file = "";
@@ -67,24 +66,9 @@ public final class AddRequesterCommand implements Callable<Integer> {
     }
     Path home = into == null ? options.home() : RingOptions.home(into);
     try (RingUpdater updater = change.open(options)) {
-      Ring now = updater.ring();
-      if (new Installer(home, Welcome.of(updater.session(), updater.folder()), now)
-          .knownFingerprint()
-          .filter(pin -> !pin.equals(now.genesis()))
-          .isPresent()) {
-        throw new CommandFailure(
-            ExitCode.LOCAL, home + " holds another ring of this name: choose another directory");
-      }
-      List<JoinRequest> requests =
-          handover.isLocal()
-              ? List.of(Handover.localRequest(now, home, file, Role.REQUESTER))
-              : handover.read(List.of(file), now, options.isNonInteractive());
-      JoinRequest request = requests.get(0);
-      handover.prepare(updater, options, requests, List.of(file), home, new NodeSettings());
       return options.report(
-          updater.apply(
-              ring -> PartyChanges.addRequester(ring, request, person, keys),
-              "requester " + request.name() + " is added"));
+          new RequesterAddition(file, person, keys, home)
+              .apply(updater, options.home(), handover.settings(options)));
     }
   }
 }

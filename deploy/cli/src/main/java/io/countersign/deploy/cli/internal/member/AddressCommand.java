@@ -1,16 +1,12 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.member.NodeMove;
+import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,44 +51,12 @@ public final class AddressCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Endpoint to = JoinRequest.endpoint(address);
     try (RingUpdater updater = change.open(options)) {
-      Ring now = updater.ring();
-      if (!PartyChanges.move(now, name, to).changesNothing() && !force) {
-        Handover.requireAllReachable(updater, name);
-      }
-      OutputFile file = Handover.output(output, name, List.of(), options);
-      updater.whenSigned(
-          () -> {
-            Welcome welcome = Welcome.of(updater.session(), updater.folder());
-            Handover.write(welcome, file, updater.ring(), "node install").forEach(updater::report);
-            new Installer(options.home(), welcome, updater.ring()).updateParties(Map.of());
-          });
       return options.report(
-          updater.apply(
-              ring -> PartyChanges.move(ring, name, to), warnings(now, to), name + " is at " + to));
+          new NodeMove(name, to, force)
+              .apply(
+                  updater,
+                  options.home(),
+                  (party, inputs) -> JoinOptions.output(output, party, inputs, options)));
     }
-  }
-
-  private List<String> warnings(Ring ring, Endpoint to) {
-    Ring.Party node = ring.party(name).orElseThrow();
-    boolean otherHost = !Endpoint.parse(node.address()).host().equals(to.host());
-    List<String> lines = new ArrayList<>();
-    lines.add(
-        "%s is out of service until it runs at %s. If it is down now, or is a heartbeat source or satellite, run 'countersign node install' with the welcome file on its machine."
-            .formatted(name, to));
-    if (node.role() == Role.COORDINATOR) {
-      lines.add(
-          "Check the address: without a coordinator, no record can correct it."
-              + (otherHost
-                  ? " Requesters need the welcome file, and approvers a new connection file."
-                  : ""));
-    }
-    if (otherHost && ring.guard(name).isPresent()) {
-      lines.add(
-          "Heartbeat sources on other machines need the welcome file, or the device stays disarmed"
-              + (ring.guard(name).orElseThrow().heartbeat().erases()
-                  ? " and then ERASES its shares."
-                  : "."));
-    }
-    return lines;
   }
 }

@@ -1,6 +1,10 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.join.Welcome;
+import io.countersign.admin.internal.party.DeviceRequest;
+import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
@@ -71,7 +75,7 @@ public final class DeviceJoin {
 
   /** Returns true if a file begins like a welcome file. */
   public static boolean isWelcome(Path file) throws IOException {
-    return Handover.isWelcome(Welcome.start(file));
+    return Welcome.begins(Welcome.start(file));
   }
 
   /**
@@ -97,7 +101,7 @@ public final class DeviceJoin {
 
   private void request(HomeOptions options, Optional<Path> made)
       throws IOException, InterruptedException {
-    Path home = Installer.requireOwn(options.home());
+    Path home = RingHome.requireOwn(options.home());
     Newcomer device = Newcomer.of(home, name);
     Optional<Newcomer> front =
         server.isEmpty()

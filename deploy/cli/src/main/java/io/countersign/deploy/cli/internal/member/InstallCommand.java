@@ -1,19 +1,16 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.internal.join.Installation;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +32,7 @@ import picocli.CommandLine.Parameters;
 public final class InstallCommand implements Callable<Integer> {
   @Mixin private HomeOptions options = new HomeOptions();
 
-  @Mixin private NodeSettings settings = new NodeSettings();
+  @Mixin private NodeOptions settings = new NodeOptions();
 
   @Parameters(paramLabel = "FILE", description = "The welcome file.")
   private Path file = Path.of("");
@@ -69,29 +66,12 @@ public final class InstallCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Welcome welcome = Welcome.read(file).withApis(apis);
-    Ring ring = welcome.ring();
-    Installer installer = new Installer(Installer.requireOwn(options.home()), welcome, ring);
-    Optional<Octets> known = installer.knownFingerprint();
-    requireTrusted(ring, known);
-    settings.check(ring);
-    apis.forEach(
-        (name, address) -> {
-          JoinRequest.endpoint(address);
-          if (ring.party(name).filter(party -> party.role() == Role.COORDINATOR).isEmpty()) {
-            throw new CommandFailure(
-                ExitCode.LOCAL,
-                "--api: the ring has no coordinator '" + Name.printable(name) + "'");
-          }
-        });
-    Map<String, String> installed = installer.installNewcomers(settings);
-    if (installed.isEmpty() && known.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "record %s of ring %s lists no party whose keys are in %s: run this where you ran 'countersign node new' or 'join --device', with a welcome file from after the party was added"
-              .formatted(ring.sequence(), ring.name(), options.home()));
-    }
-    List<String> updated = installer.updateParties(apis);
+    Installation.Result result =
+        new Installation(file, fingerprint, apis, settings.settings())
+            .applyTo(options.home(), Console::say);
+    Ring ring = result.ring();
+    Map<String, String> installed = result.installed();
+    List<String> updated = result.updated();
     installed.forEach(
         (name, place) ->
             Console.say(
@@ -119,22 +99,5 @@ public final class InstallCommand implements Callable<Integer> {
               updated));
     }
     return ExitCode.DONE.code();
-  }
-
-  private void requireTrusted(Ring ring, Optional<Octets> known) {
-    if (fingerprint.isEmpty() ? known.isEmpty() : !fingerprint.matches("[0-9a-fA-F]{64}")) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "add --fingerprint with the ring's 64 hex digits: ask the administrator for them, and not"
-              + " in the way by which the file came");
-    }
-    if (known.filter(pin -> !pin.equals(ring.genesis())).isPresent()
-        || !fingerprint.isEmpty() && !fingerprint.equalsIgnoreCase(ring.genesis().hex())) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY,
-          file
-              + " is of another ring than the one that you trust, so nothing was changed: ask the"
-              + " administrator for the right file");
-    }
   }
 }

@@ -1,11 +1,13 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.join.Welcome;
+import io.countersign.admin.internal.join.WelcomeFile;
+import io.countersign.admin.internal.join.WordsCheck;
+import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
 import java.io.BufferedReader;
-import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -30,40 +32,29 @@ public final class JoinOptions {
           "Do not compare words. Use this only if you created the join requests yourself.")
   private boolean accept;
 
-  /**
-   * A join request, as people compare it.
-   *
-   * @param listed true if the ring has the party already, so that nobody is asked again
-   */
-  record Claim(String name, String words, boolean listed) {}
-
-  String output() {
-    return output;
+  boolean namesOutput() {
+    return !output.isEmpty();
   }
 
-  /** Has somebody vouch for each request: it proves possession of keys, but not whose they are. */
-  void confirm(List<Claim> claims, boolean nonInteractive) throws IOException {
-    if (!words.isEmpty() && !words.equals(claims.stream().map(Claim::words).toList())) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY,
-          "the join request has other words than --words, so nothing was changed: get the file"
-              + " again from its maker");
-    }
-    BufferedReader answers = WordsPrompt.answers(nonInteractive);
-    for (Claim claim : claims) {
-      if (words.isEmpty() && !claim.listed()) {
-        confirm(claim, answers);
-      }
-    }
+  public WordsCheck words(RingOptions options) {
+    BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());
+    return new WordsCheck(
+        words, claim -> accept || WordsPrompt.confirms("the maker of " + claim.name(), answers));
   }
 
-  private void confirm(Claim claim, BufferedReader answers) throws IOException {
-    Console.say("The join request of %s has the words: %s".formatted(claim.name(), claim.words()));
-    if (!accept && !WordsPrompt.confirms("the maker of " + claim.name(), answers)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "the join request of %s is not confirmed, so nothing was changed: answer yes, or give --words or --accept-enrolments"
-              .formatted(claim.name()));
-    }
+  public WelcomeFile.Chooser output(RingOptions options) {
+    return (party, inputs) -> output(output, party, inputs, options);
+  }
+
+  /** Checks the destination of a welcome file. It may replace only another welcome file. */
+  static WelcomeFile output(String given, String stem, List<String> inputs, RingOptions options) {
+    OutputFile file =
+        OutputFile.of(
+                given.isEmpty() ? OutputFile.derived(stem + ".welcome") : given,
+                OutputFile.Existing.KEEP,
+                inputs.stream().map(Path::of).toList())
+            .apartFromJson(options.json());
+    file.requireReplaceable(Welcome::begins);
+    return new WelcomeFile(file.toString(), content -> file.write(content, Welcome::begins));
   }
 }

@@ -1,6 +1,8 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
@@ -85,7 +87,7 @@ public final class NewNodeCommand implements Callable<Integer> {
           ExitCode.LOCAL,
           "--heartbeats is only for a service, whose API is at its --address, not at --api");
     }
-    Newcomer newcomer = Newcomer.of(Installer.requireOwn(options.home()), name);
+    Newcomer newcomer = Newcomer.of(RingHome.requireOwn(options.home()), name);
     OutputFile file =
         OutputFile.of(
                 output.isEmpty() ? OutputFile.derived(name + ".join") : output,

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.join.Welcome;
+import io.countersign.admin.internal.join.WelcomeFile;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
@@ -36,13 +37,16 @@ public final class WelcomeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    OutputFile file = Handover.output(output, options.ring(), List.of(), options);
+    WelcomeFile file = JoinOptions.output(output, options.ring(), List.of(), options);
     try (Session session = Session.open(options.existing(), Console::say)) {
       // The coordinator may be unreachable just because it lacks this file.
       RecordSync.refresh(session);
       Map<String, Object> result =
-          Handover.write(
-              Welcome.of(session, options.existing()), file, session.ring(), "node install");
+          file.write(
+              Welcome.of(session, options.existing()),
+              session.ring(),
+              "node install",
+              Console::say);
       if (options.json()) {
         Console.json(result);
       }

@@ -1,13 +1,14 @@
 package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.host.HeldKeyNodes;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.policy.ApproverChanges;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.agent.internal.delegation.DeskClient;
 import io.countersign.client.ClientException;
 import io.countersign.deploy.cli.internal.card.HeldOptions;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.member.HeldKeyNodes;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.internal.Delegating;
@@ -183,7 +184,8 @@ public final class AddRoleCommand implements Callable<Integer> {
   private EnrolmentFile enrolment(Ring ring, List<String> people)
       throws IOException, InterruptedException {
     String host = Names.party(ring, Role.AGENTS, node.orElseGet(() -> defaultNode(ring)));
-    HeldKeyNodes local = new HeldKeyNodes(options);
+    HeldKeyNodes local =
+        new HeldKeyNodes(new RingHome(options.home(), options.ring(), Console::say));
     HeldAt named =
         held.file().isEmpty() && local.has(host)
             ? local.serving(host)

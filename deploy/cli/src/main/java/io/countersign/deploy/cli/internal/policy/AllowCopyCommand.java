@@ -1,10 +1,12 @@
 package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.host.HeldKeyNodes;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.member.HeldKeyNodes;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -75,7 +77,8 @@ public final class AllowCopyCommand implements Callable<Integer> {
     if (known.isPresent()) {
       return known.get();
     }
-    HeldKeyNodes here = new HeldKeyNodes(options);
+    HeldKeyNodes here =
+        new HeldKeyNodes(new RingHome(options.home(), options.ring(), Console::say));
     if (!here.has(node)) {
       throw Names.mistake(
           "add --address HOST:PORT, where the held-key service of " + node + " listens");

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.ring.MemoryFile;
 import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;

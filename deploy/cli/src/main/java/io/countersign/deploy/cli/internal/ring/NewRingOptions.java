@@ -5,10 +5,8 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.time.Duration;
-import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -115,26 +113,5 @@ public final class NewRingOptions {
           throw new CommandFailure(
               ExitCode.LOCAL, "--split must be on or off, got '" + split + "'");
     };
-  }
-
-  /** Returns a warning if the ring has no people, and its machines have no rules. */
-  public static Optional<String> unattended(Ring ring) {
-    return ring.policy().people().isEmpty() && ring.policy().machines().isEmpty()
-        ? Optional.of(
-            "the cards on the agents' nodes of ring "
-                + ring.name()
-                + " are machines that APPROVE EVERYTHING; 'countersign up --people' makes a ring of"
-                + " people")
-        : Optional.empty();
-  }
-
-  /** Returns a warning if the ring's devices have no guard. */
-  public static Optional<String> unguarded(Ring ring) {
-    return ring.record().guards().isEmpty()
-        ? Optional.of(
-            "the devices of ring "
-                + ring.name()
-                + " have NO GUARD (--heartbeat-sources 0): they are never disarmed or erased")
-        : Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.ring.RingWarnings;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -48,8 +49,8 @@ final class RingCreateCommand implements Callable<Integer> {
       creation.run();
     }
     try (Session session = Session.open(ring)) {
-      NewRingOptions.unguarded(session.ring()).ifPresent(Console::say);
-      NewRingOptions.unattended(session.ring()).ifPresent(Console::say);
+      RingWarnings.unguarded(session.ring()).ifPresent(Console::say);
+      RingWarnings.unattended(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
       people.introduce(session, options).forEach(Console::say);
     }

@@ -1,15 +1,20 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.member.LocalService;
 import io.countersign.admin.internal.ring.OtherMachines;
+import io.countersign.admin.internal.ring.Readiness;
+import io.countersign.admin.internal.ring.RingStart;
+import io.countersign.admin.internal.ring.RingWarnings;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
-import io.countersign.deploy.cli.internal.member.LocalService;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.service.Unsealing;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.LocalRing;
@@ -111,8 +116,8 @@ public final class UpCommand implements Callable<Integer> {
           "--compilers applies only when the ring starts: run countersign down, then up again");
     }
     try (Session session = Session.open(ring)) {
-      NewRingOptions.unguarded(session.ring()).ifPresent(Console::say);
-      NewRingOptions.unattended(session.ring()).ifPresent(Console::say);
+      RingWarnings.unguarded(session.ring()).ifPresent(Console::say);
+      RingWarnings.unattended(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
       ExpiryNotice.print(session, ring);
       List<String> next = created ? people.introduce(session, options) : List.of();
@@ -141,7 +146,10 @@ public final class UpCommand implements Callable<Integer> {
   private int provideService(boolean created) throws IOException, InterruptedException {
     RingOptions step =
         RingOptions.of(options.home(), options.ring(), created || options.isNonInteractive());
-    LocalService local = new LocalService(step);
+    LocalService local =
+        new LocalService(
+            new RingHome(
+                step.home(), step.ring(), new Confirmation().listener(step.isNonInteractive())));
     if (local.exists()) {
       Console.say(
           "a service is sealed after each start: see 'countersign service status' and 'service unseal'");
@@ -155,7 +163,7 @@ public final class UpCommand implements Callable<Integer> {
       Console.say(
           "asking the ring to unseal the new service; after each later start, run 'countersign service unseal'");
       exit = Unsealing.run(step, LocalService.NODE, wait);
-      local.introduction().forEach(Console::say);
+      local.introduction(options.ring().equals(RingOptions.DEFAULT_RING)).forEach(Console::say);
     }
     return exit;
   }

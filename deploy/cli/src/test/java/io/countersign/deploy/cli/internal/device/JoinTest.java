@@ -3,10 +3,13 @@ package io.countersign.deploy.cli.internal.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.device.HolderSettings;
 import io.countersign.admin.internal.device.NewDevice;
+import io.countersign.admin.internal.device.Order;
+import io.countersign.admin.internal.device.RemoteDevices;
 import io.countersign.deploy.cli.internal.ceremony.JoinCommand;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
-import io.countersign.deploy.cli.internal.member.RemoteDevices;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.PrivateFiles;
@@ -65,7 +68,12 @@ class JoinTest {
         CommandLine.populateCommand(
             new JoinOptions(), confirmation, "--output=" + home.resolve("new.welcome"));
     RemoteDevices remote =
-        RemoteDevices.read(List.of(file.toString()), ring, options, new RingOptions());
+        RemoteDevices.read(
+            List.of(file.toString()),
+            ring,
+            options.words(new RingOptions()),
+            options.output(new RingOptions()),
+            Listener.SILENT);
     return remote.device(remote.names().get(0), ring, MODEL);
   }
 
@@ -78,7 +86,7 @@ class JoinTest {
   }
 
   private void add(NewDevice device) {
-    sign(new Order(ring, new HolderOptions()).register(device, MODEL).change());
+    sign(new Order(ring, HolderSettings.DEFAULT).register(device, MODEL).change());
   }
 
   private String welcome() throws IOException {

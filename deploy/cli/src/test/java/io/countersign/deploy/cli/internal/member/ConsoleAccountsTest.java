@@ -3,8 +3,13 @@ package io.countersign.deploy.cli.internal.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.agent.ConsoleNodes;
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.join.Welcome;
+import io.countersign.admin.internal.party.Newcomer;
+import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.deploy.cli.CountersignCommand;
-import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.testing.TestPeople;
@@ -69,7 +74,7 @@ class ConsoleAccountsTest {
   }
 
   private Map<String, String> invited() throws IOException {
-    ConsoleNodes nodes = new ConsoleNodes(RingOptions.of(home, ring.name(), true));
+    ConsoleNodes nodes = new ConsoleNodes(new RingHome(home, ring.name(), Listener.SILENT));
     return nodes.named("web").store().approvers(Instant.now());
   }
 

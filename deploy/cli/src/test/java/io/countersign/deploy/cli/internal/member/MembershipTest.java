@@ -3,8 +3,15 @@ package io.countersign.deploy.cli.internal.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.join.Welcome;
+import io.countersign.admin.internal.member.ServiceSettings;
+import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.admin.internal.party.Newcomer;
+import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.cli.internal.call.ServiceNodes;
+import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
@@ -141,8 +148,9 @@ class MembershipTest {
 
   private List<JoinRequest> readBots(String... arguments) throws IOException {
     Path file = Newcomer.of(home, "bots").path().resolve(Newcomer.REQUEST);
-    return CommandLine.populateCommand(new Handover(), arguments)
-        .read(List.of(file.toString()), ring, /* nonInteractive= */ true);
+    return CommandLine.populateCommand(new HandoverOptions(), arguments)
+        .settings(RingOptions.of(home, ring.name(), true))
+        .read(List.of(file.toString()), ring, Listener.SILENT);
   }
 
   @Test
@@ -214,8 +222,8 @@ class MembershipTest {
   @Test
   void aServiceIsInstalledWithItsDomainAndItsCoordinators() throws IOException {
     JoinRequest request = newcomer("crypto", Role.SERVICE, "a.example:7000", "a.example:7001");
-    ServiceOptions options =
-        CommandLine.populateCommand(new ServiceOptions(), "--test", "--key", "main");
+    ServiceSettings options =
+        CommandLine.populateCommand(new ServiceOptions(), "--test", "--key", "main").settings();
     assertThatThrownBy(() -> options.requireUnwrapKey(ring))
         .hasMessageContainingAll("unwrap-test", "admin add-key");
     List<String> approvers = List.copyOf(ring.record().cards().keySet());

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.lab;
 
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.ring.Readiness;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.bench.LatencyBench;
 import io.countersign.deploy.bench.LoadPicture;
@@ -17,7 +18,6 @@ import io.countersign.deploy.bench.internal.ThreadDump;
 import io.countersign.deploy.bench.internal.Workspace;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.ring.Readiness;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.LocalRing;

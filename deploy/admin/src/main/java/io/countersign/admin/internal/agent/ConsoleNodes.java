@@ -1,0 +1,174 @@
+package io.countersign.admin.internal.agent;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.ChangeSettings;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.host.ConfigFile;
+import io.countersign.admin.internal.host.ConsoleSettings;
+import io.countersign.admin.internal.host.HeldKeyNodes;
+import io.countersign.admin.internal.host.NodeSettings;
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.member.Handover;
+import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.admin.internal.party.PartyChanges;
+import io.countersign.agent.internal.console.ConsoleFolder;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.local.LocalRing;
+import io.countersign.deploy.local.internal.PartyFiles;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The web consoles of the agents' nodes on this machine, as their operator reaches them. */
+public final class ConsoleNodes {
+  private final RingHome here;
+  private final HeldKeyNodes installed;
+
+  /** An agents' node on this machine. */
+  public record Node(NodeConfig config) {
+    public String name() {
+      return config.node();
+    }
+
+    /** Reads the records that the node has. */
+    public Ring ring() throws IOException {
+      return RingHome.ringOf(config);
+    }
+
+    public Optional<NodeConfig.Console> console() {
+      return ((NodeConfig.AgentsPart) config.part()).console();
+    }
+
+    public URI url() {
+      return settings().url();
+    }
+
+    public boolean isSelfSigned() {
+      return settings().tls().isEmpty();
+    }
+
+    public ConsoleFolder store() {
+      return new ConsoleFolder(settings().folder());
+    }
+
+    /**
+     * Issues an invitation, and returns its link. The secret and the ring's hash are in the
+     * fragment, which a browser sends to no server.
+     *
+     * @param device empty for a viewer
+     */
+    public String invite(URI origin, String person, String device, Instant until) {
+      String secret = store().invite(person, device, until);
+      return origin.resolve("/") + "#/enrol/" + secret + "/" + config.recordPin().hex();
+    }
+
+    private NodeConfig.Console settings() {
+      return console()
+          .orElseThrow(
+              () ->
+                  new AdminException(
+                      Reason.LOCAL,
+                      "%s has no console: run 'countersign node configure %s --console URL', and restart the node"
+                          .formatted(name(), name())));
+    }
+  }
+
+  public ConsoleNodes(RingHome here) throws IOException {
+    RingHome.requireOwn(here.home());
+    this.here = here;
+    this.installed = new HeldKeyNodes(here);
+  }
+
+  /** Returns the agents' nodes that are installed here. */
+  public List<Node> all() {
+    here.existing();
+    return installed.all().stream().map(one -> new Node(one.config())).toList();
+  }
+
+  public Node named(String node) {
+    return new Node(installed.named(node).config());
+  }
+
+  /** Returns the given node, or else all that have a console. */
+  public List<Node> serving(Optional<String> node) {
+    return node.map(one -> List.of(named(one)))
+        .orElseGet(() -> all().stream().filter(one -> one.console().isPresent()).toList());
+  }
+
+  /** Returns the newest records that any node here has. */
+  public Ring ring() throws IOException {
+    Ring newest = null;
+    for (NodeConfig config : RingHome.nodes(here.existing(), here.listener())) {
+      Ring ring = RingHome.ringOf(config);
+      newest = newest == null || ring.sequence() > newest.sequence() ? ring : newest;
+    }
+    if (newest == null) {
+      throw new AdminException(
+          Reason.LOCAL, "this machine has no node of the ring: run this on an agents' node");
+    }
+    return newest;
+  }
+
+  /** Returns true if a supervisor runs the ring here, and so would start a new node. */
+  public boolean isLocalRing() throws IOException {
+    return new LocalRing(here.folder()).supervisor().isPresent();
+  }
+
+  /** Returns a name for a new node that serves only a console. */
+  public static String unusedName(Ring ring) {
+    return Stream.iterate(1, number -> number + 1)
+        .map(number -> "console-" + number)
+        .filter(name -> ring.party(name).isEmpty() && ring.agent(name).isEmpty())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Adds an agents' node to a local ring. */
+  public ChangeResult add(String node, ChangeSettings change)
+      throws IOException, InterruptedException {
+
+    try (RingUpdater updater = RingUpdater.open(here.existing(), change, here.listener())) {
+      List<JoinRequest> requests =
+          List.of(Handover.localRequest(updater.ring(), here.home(), node, Role.AGENTS));
+      Handover.LOCAL.prepare(
+          updater, here.home(), requests, List.of(), here.home(), NodeSettings.NONE);
+      return updater.apply(
+          ring -> PartyChanges.addNodes(ring, requests, List.of()), "the ring has " + node);
+    }
+  }
+
+  /** Gives a node a console on loopback, which it serves from its next start. */
+  public Node switchOn(String node) throws IOException {
+    ConfigFile file = new ConfigFile(here.node(node).config());
+    int port = PartyFiles.freeAddresses(1).get(0).port();
+    ConsoleSettings.at("https://localhost:" + port).applyTo(file, here.listener());
+    file.save();
+    return named(node);
+  }
+
+  /** Returns a node. In a local ring, switches its console on if necessary, and waits for it. */
+  public Node started(String name) throws IOException, InterruptedException {
+    Node node = named(name);
+    if (here.isSupervised(name)) {
+      if (node.console().isEmpty()) {
+        node = switchOn(name);
+        here.listener().progress(name + " restarts, to serve the console");
+        here.restart(name);
+      }
+      await(node);
+    }
+    return node;
+  }
+
+  /** Waits until a node's console listens. */
+  public static void await(Node node) throws InterruptedException {
+    HeldKeyNodes.await(node.name(), node.settings().listen());
+  }
+}

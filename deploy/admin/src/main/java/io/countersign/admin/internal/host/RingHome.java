@@ -1,0 +1,103 @@
+package io.countersign.admin.internal.host;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.local.LocalRing;
+import io.countersign.deploy.local.NodeProcess;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The parties of one ring that are installed in a home directory.
+ *
+ * @param ring the ring's name
+ * @param listener hears of the work on them
+ */
+public record RingHome(Path home, String ring, Listener listener) {
+  public RingFolder folder() {
+    return RingFolder.of(home, ring);
+  }
+
+  /** Returns the ring's directory, and fails if this machine has no party of it. */
+  public RingFolder existing() {
+    RingFolder folder = folder();
+    if (!folder.exists() && !folder.hasRequester() && folder.nodeNames().isEmpty()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "there is no ring "
+              + ring()
+              + " in "
+              + home()
+              + ": create and start it with countersign up");
+    }
+    return folder;
+  }
+
+  /** Returns a node's directory, and fails if the ring has no such node here. */
+  public RingFolder.NodeFolder node(String name) {
+    RingFolder folder = existing();
+    if (!folder.nodeNames().contains(name)) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "ring " + ring() + " has no node '" + name + "'; it has " + folder.nodeNames());
+    }
+    return folder.node(name);
+  }
+
+  /**
+   * Returns a home directory, unless root would write into another user's. That user's node could
+   * not read the files, and could redirect the writes with links.
+   */
+  public static Path requireOwn(Path home) throws IOException {
+    String owner = Files.exists(home) ? Files.getOwner(home).getName() : "root";
+    if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
+      throw new AdminException(
+          Reason.LOCAL, home + " belongs to " + owner + ": run this command with sudo -u " + owner);
+    }
+    return home;
+  }
+
+  /** Returns the configurations of the nodes that could start. */
+  public static List<NodeConfig> nodes(RingFolder folder, Listener listener) {
+    List<NodeConfig> all = new ArrayList<>();
+    for (String name : folder.nodeNames()) {
+      try {
+        all.add(NodeConfigReader.read(folder.node(name).config()));
+      } catch (ConfigException e) {
+        listener.progress(name + " is left out, because it cannot start: see 'countersign doctor'");
+      }
+    }
+    return all;
+  }
+
+  /** Reads the records that a node has. */
+  public static Ring ringOf(NodeConfig config) throws IOException {
+    Ring ring = Ring.pinned(TextFile.line(config.recordFile(), Jws.MAX_CHARS), config.recordPin());
+    RecordFolder.beside(config.recordFile()).obey(ring);
+    return ring;
+  }
+
+  /** Returns true if a local ring's supervisor keeps the node running. */
+  public boolean isSupervised(String node) throws IOException {
+    return new LocalRing(folder()).supervisor().isPresent() && !new NodeProcess(node(node)).held();
+  }
+
+  /** Ends a supervised node, so that the supervisor starts it again. */
+  public void restart(String name) throws IOException {
+    NodeProcess process = new NodeProcess(node(name));
+    process.alive().ifPresent(ProcessHandle::destroy);
+    process.release();
+  }
+}

@@ -1,0 +1,77 @@
+package io.countersign.admin.internal.join;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.NodeSettings;
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The use of a welcome file that is not trusted yet, on a party's machine.
+ *
+ * @param fingerprint the ring's, from a trusted source; may be empty if the ring is already here
+ * @param apis where the requesters here reach coordinators, if not where the file says
+ */
+public record Installation(
+    Path file, String fingerprint, Map<String, String> apis, NodeSettings settings) {
+  /**
+   * The parties that changed.
+   *
+   * @param installed the directories of those with new keys, by name
+   * @param updated those that got records or addresses
+   */
+  public record Result(Ring ring, Map<String, String> installed, List<String> updated) {}
+
+  public Result applyTo(Path home, Listener listener) throws IOException {
+    Welcome welcome = Welcome.read(file).withApis(apis);
+    Ring ring = welcome.ring();
+    Installer installer = new Installer(RingHome.requireOwn(home), welcome, ring, listener);
+    Optional<Octets> known = installer.knownFingerprint();
+    requireTrusted(ring, known);
+    settings.check(ring);
+    apis.forEach(
+        (name, address) -> {
+          JoinRequest.endpoint(address);
+          if (ring.party(name).filter(party -> party.role() == Role.COORDINATOR).isEmpty()) {
+            throw new AdminException(
+                Reason.LOCAL, "--api: the ring has no coordinator '" + Name.printable(name) + "'");
+          }
+        });
+    Map<String, String> installed = installer.installNewcomers(settings);
+    if (installed.isEmpty() && known.isEmpty()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "record %s of ring %s lists no party whose keys are in %s: run this where you ran 'countersign node new' or 'join --device', with a welcome file from after the party was added"
+              .formatted(ring.sequence(), ring.name(), home));
+    }
+    List<String> updated = installer.updateParties(apis);
+    return new Result(ring, installed, updated);
+  }
+
+  private void requireTrusted(Ring ring, Optional<Octets> known) {
+    if (fingerprint.isEmpty() ? known.isEmpty() : !fingerprint.matches("[0-9a-fA-F]{64}")) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "add --fingerprint with the ring's 64 hex digits: ask the administrator for them, and not"
+              + " in the way by which the file came");
+    }
+    if (known.filter(pin -> !pin.equals(ring.genesis())).isPresent()
+        || !fingerprint.isEmpty() && !fingerprint.equalsIgnoreCase(ring.genesis().hex())) {
+      throw new AdminException(
+          Reason.INTEGRITY,
+          file
+              + " is of another ring than the one that you trust, so nothing was changed: ask the"
+              + " administrator for the right file");
+    }
+  }
+}

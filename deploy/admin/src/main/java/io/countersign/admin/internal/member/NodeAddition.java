@@ -1,0 +1,172 @@
+package io.countersign.admin.internal.member;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.host.NodeSettings;
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.admin.internal.party.PartyChanges;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Services;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The addition of nodes that hold no shares.
+ *
+ * @param files the join requests, or the names of local nodes
+ * @param role that of local nodes; a join request names its own
+ * @param devices those whose guards use a new source or satellite; empty for all guarded ones
+ * @param noGuards true to change no guard, and to give a service none
+ * @param hasDatabase states that the only coordinator, on another machine, uses the shared database
+ */
+public record NodeAddition(
+    List<String> files,
+    Optional<Role> role,
+    NodeSettings settings,
+    ServiceSettings service,
+    List<String> devices,
+    boolean noGuards,
+    boolean hasDatabase) {
+  public ChangeResult apply(RingUpdater updater, Path home, Handover handover)
+      throws IOException, InterruptedException {
+    Ring now = updater.ring();
+    NodeSettings complete = handover.isLocal() ? localSettings(updater) : settings;
+    List<JoinRequest> requests =
+        handover.isLocal()
+            ? localRequests(now, home)
+            : handover.read(files, now, updater::progress);
+    List<String> guarded =
+        noGuards
+            ? List.of()
+            : !devices.isEmpty()
+                ? devices
+                : now.record().guards().stream()
+                    .map(GuardPolicy::device)
+                    .filter(device -> !now.revokes(device))
+                    .toList();
+    if (service.isGiven() && !has(requests, Role.SERVICE)) {
+      throw new AdminException(
+          Reason.LOCAL, "--domain, --test, --unwrap-key and --key are only for a service");
+    }
+    ServiceJoin join = new ServiceJoin(updater, service, requests, !noGuards);
+    List<String> warnings = new ArrayList<>(join.warnings());
+    if (has(requests, Role.COORDINATOR)) {
+      requireDatabase(updater);
+      if (Stream.concat(
+                  now.inForce(Role.COORDINATOR).stream().map(Ring.Party::name),
+                  requests.stream()
+                      .filter(request -> request.role() == Role.COORDINATOR)
+                      .map(JoinRequest::name))
+              .distinct()
+              .count()
+          == 2) {
+        throw new AdminException(
+            Reason.REFUSED,
+            "of two coordinators, losing either would stop the ring: add two at once, to have"
+                + " three");
+      }
+      warnings.add(
+          "The ring serves only while more than half of its coordinators run, counting the new"
+              + " ones: start them at once.");
+    }
+    if (has(requests, Role.SATELLITE)
+        && guarded.stream()
+            .anyMatch(
+                device ->
+                    now.guard(device)
+                        .filter(
+                            guard ->
+                                guard.satellites().isEmpty()
+                                    && now.services().domainOf(device).isEmpty())
+                        .isPresent())) {
+      warnings.add(
+          "A device that gets its first satellite signs nothing, and no further record, until"
+              + " that satellite answers. To start the satellite first, use --no-guards and then"
+              + " 'admin guard --satellites'.");
+    }
+    handover.prepare(updater, home, requests, files, home, complete);
+    join.provideUnwrapKey(handover.isLocal() ? Optional.of(home) : Optional.empty());
+    return join.endWith(
+        updater.apply(
+            ring -> join.addTo(PartyChanges.addNodes(ring, requests, guarded), ring),
+            warnings,
+            "the ring has "
+                + requests.stream().map(JoinRequest::name).collect(Collectors.joining(", "))));
+  }
+
+  private static boolean has(List<JoinRequest> requests, Role role) {
+    return requests.stream().anyMatch(request -> request.role() == role);
+  }
+
+  private NodeSettings localSettings(RingUpdater updater) {
+    Role wanted = role.orElseThrow();
+    if (wanted == Role.COORDINATOR) {
+      requireDatabase(updater);
+    }
+    NodeSettings complete =
+        databases(updater, wanted).findFirst().map(settings::orDatabase).orElse(settings);
+    complete.check(updater.ring());
+    complete.requireComplete(
+        wanted, updater.ring().inForce(Role.COORDINATOR).size() + files.size());
+    return complete;
+  }
+
+  private List<JoinRequest> localRequests(Ring ring, Path home) throws IOException {
+    List<JoinRequest> requests = new ArrayList<>();
+    for (String name : files) {
+      requests.add(Handover.localRequest(ring, home, name, role.orElseThrow()));
+    }
+    return requests;
+  }
+
+  /** Returns the databases of the local nodes with which a new one would share its state. */
+  private Stream<NodeConfig.DatabasePart> databases(RingUpdater updater, Role wanted) {
+    if (wanted != Role.SERVICE) {
+      return coordinators(updater).stream().flatMap(part -> part.database().stream());
+    }
+    Optional<Services.Domain> domain = Optional.of(service.domain(updater.ring()));
+    return RingHome.nodes(updater.folder(), updater::progress).stream()
+        .filter(node -> updater.ring().services().domainOf(node.node()).equals(domain))
+        .flatMap(
+            node ->
+                node.part() instanceof NodeConfig.ServicePart part
+                    ? part.database().stream()
+                    : Stream.empty());
+  }
+
+  private static List<NodeConfig.CoordinatorPart> coordinators(RingUpdater updater) {
+    return RingHome.nodes(updater.folder(), updater::progress).stream()
+        .filter(node -> !updater.ring().revokes(node.node()))
+        .map(NodeConfig::part)
+        .filter(NodeConfig.CoordinatorPart.class::isInstance)
+        .map(NodeConfig.CoordinatorPart.class::cast)
+        .toList();
+  }
+
+  private void requireDatabase(RingUpdater updater) {
+    List<Ring.Party> all = updater.ring().inForce(Role.COORDINATOR);
+    List<NodeConfig.CoordinatorPart> here = coordinators(updater);
+    if (all.size() == 1 && (here.isEmpty() ? !hasDatabase : here.get(0).database().isEmpty())) {
+      String name = all.get(0).name();
+      throw new AdminException(
+          Reason.CANNOT_SUCCEED,
+          "nothing was changed: several coordinators share a PostgreSQL database, and %s %s its embedded journal. On its machine, run 'countersign node configure %s --database-url URL --database-password-file FILE' and restart it; then repeat this command%s"
+              .formatted(
+                  name,
+                  here.isEmpty() ? "may still use" : "uses",
+                  name,
+                  here.isEmpty() ? " with --has-database" : ""));
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.countersign.admin.internal.member;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.host.NodeSettings;
+import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.admin.internal.party.Newcomer;
+import io.countersign.admin.internal.party.PartyChanges;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * New keys for a party that holds no shares.
+ *
+ * @param file the join request, or the name of a local node
+ * @param force true to change the only coordinator although nodes are down
+ */
+public record NodeReplacement(String file, NodeSettings settings, boolean force) {
+  public ChangeResult apply(RingUpdater updater, Path home, Handover handover)
+      throws IOException, InterruptedException {
+    List<JoinRequest> requests =
+        handover.isLocal()
+            ? List.of(localRequest(updater, home))
+            : handover.read(List.of(file), updater.ring(), updater::progress);
+    JoinRequest request = requests.get(0);
+    if (request.name().equals(updater.session().config().requester())) {
+      throw new AdminException(
+          Reason.REFUSED,
+          "a requester cannot replace its own keys: run this as another one, which 'countersign"
+              + " admin add-requester --key swa' adds");
+    }
+    if (!force && !PartyChanges.isListed(updater.ring(), request)) {
+      Handover.requireAllReachable(updater, request.name());
+    }
+    if (request.role() != Role.COORDINATOR) { // That one may be the only way to the devices.
+      updater.revoking();
+    }
+    List<String> warnings = new ArrayList<>();
+    warnings.add(request.name() + " is out of service until its new keys are installed.");
+    if (request.role() == Role.SATELLITE) {
+      warnings.add("A satellite that has lost its log has every device switched on.");
+    }
+    handover.prepare(updater, home, requests, List.of(file), home, settings);
+    return updater.apply(
+        ring -> PartyChanges.replace(ring, request), warnings, request.name() + " has new keys");
+  }
+
+  /** Returns a request with new keys for the party's present role and addresses. */
+  private JoinRequest localRequest(RingUpdater updater, Path home) throws IOException {
+    RingRecord.PartyEntry old = PartyChanges.replaceable(updater.ring(), file);
+    Role role = Role.ofLabel(old.role());
+    if (role == Role.REQUESTER) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "a requester has its own home: run 'countersign node new' there, and give its join"
+              + " request");
+    }
+    settings.check(updater.ring());
+    if (Files.notExists(updater.folder().node(file).config())) {
+      settings.requireComplete(role, updater.ring().inForce(Role.COORDINATOR).size());
+    }
+    String api =
+        updater.session().config().coordinators().stream()
+            .filter(one -> one.name().equals(file))
+            .map(one -> one.api().toString())
+            .findFirst()
+            .orElse("");
+    Newcomer newcomer = Newcomer.of(home, file);
+    newcomer.create(role, old.address(), api, Clock.systemUTC().instant());
+    return newcomer.request();
+  }
+}

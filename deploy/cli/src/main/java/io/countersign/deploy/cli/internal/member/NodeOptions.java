@@ -1,0 +1,63 @@
+package io.countersign.deploy.cli.internal.member;
+
+import io.countersign.admin.internal.host.NodeSettings;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options for those settings of a node that the ring's records do not hold. */
+final class NodeOptions {
+  @Option(
+      names = "--operators",
+      paramLabel = "NAME",
+      split = ",",
+      description = "For a satellite: the approvers who may switch devices off and on.")
+  private List<String> operators = List.of();
+
+  @Option(
+      names = "--operators-needed",
+      paramLabel = "N",
+      description = "How many of them must agree (default: 1).")
+  private int needed = 1;
+
+  @Option(
+      names = "--target",
+      paramLabel = "DEVICE=HOST:PORT",
+      description = "For a heartbeat source: where a device's guard listens. May be repeated.")
+  private Map<String, String> targets = new LinkedHashMap<>();
+
+  @Option(
+      names = "--database-url",
+      paramLabel = "URL",
+      description = "For a coordinator or service: JDBC URL of the shared PostgreSQL database.")
+  private String url = "";
+
+  @Option(
+      names = "--database-user",
+      paramLabel = "NAME",
+      description = "Database user (default: countersign).")
+  private String user = "countersign";
+
+  @Option(
+      names = "--database-password-file",
+      paramLabel = "FILE",
+      description = "File whose first line is that user's password.")
+  private @Nullable Path password;
+
+  @Option(
+      names = "--held-keys",
+      paramLabel = "HOST:PORT",
+      description = "For an agents' node: hold people's keys, and serve their cards here.")
+  private String heldKeys = "";
+
+  @Mixin private ConsoleOptions console = new ConsoleOptions();
+
+  NodeSettings settings() {
+    return new NodeSettings(
+        operators, needed, targets, url, user, password, heldKeys, console.settings());
+  }
+}
