@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the commands of docs/tutorial.md and compares their output with the page. CS may name another launcher, such as the tarball's.
+# Runs the commands of docs/start/tutorial.md and compares their output with the page. CS may name another launcher, such as the tarball's.
 # VERBOSE=1 shows all output, for updating the page.
 #
 # In a "console" block, a line that starts with "$ " is a command, and each line after it must occur in that command's output.
@@ -11,7 +11,7 @@ countersign=$(realpath "${CS:-$countersign}")
 PATH="$(dirname "$countersign"):$PATH"
 unset COUNTERSIGN_RING COUNTERSIGN_CARD COUNTERSIGN_CONNECTION
 mkdir "$work/tutorial"
-mapfile -t lines < <(awk '/^```/ { inside = ($0 == "```console"); next } inside' "$root/deploy/docs/tutorial.md")
+mapfile -t lines < <(awk '/^```/ { inside = ($0 == "```console"); next } inside' "$root/deploy/docs/start/tutorial.md")
 cd "$work/tutorial"
 
 normalize() {

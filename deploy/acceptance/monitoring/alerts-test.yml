@@ -212,7 +212,7 @@ tests:
             exp_annotations:
               summary: The card of ada expires in 5d 23h 10m 0s.
               description: Run "countersign admin renew --all".
-              manual: administration.md#renew-cards-and-certificates
+              manual: administer/administration.md#renew-cards-and-certificates
     promql_expr_test:
       - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignCardExpiryImminent", alertstate="firing"})
         eval_time: 50m

@@ -65,7 +65,7 @@ people_sign() {
   finished sign "$@"
 }
 after_step() {
-  local pages=("$root"/deploy/docs/*.md) page
+  local pages=("$root"/deploy/docs/*/*.md) page
   [ "$1" != cards ] && [ "$1" != tarball ] || return 0
   page=${pages[$(next page)]}
   cp "$page" .

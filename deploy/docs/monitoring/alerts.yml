@@ -1,4 +1,4 @@
-# Prometheus alert rules for Countersign: see ../monitoring.md. The annotation "manual" names a page of this manual.
+# Prometheus alert rules for Countersign: see ../operate/operating.md#prometheus-and-grafana. The annotation "manual" names a page of this manual.
 groups:
   - name: countersign-nodes
     rules:
@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: 'Prometheus has no coordinator among its targets, so no other alert can fire.'
           description: 'Name the scrape job countersign-coordinator.'
-          manual: monitoring.md#set-it-up
+          manual: operate/operating.md#set-up-prometheus
 
       - alert: CountersignTargetDown
         expr: up{job=~"countersign-.*"} == 0
@@ -18,7 +18,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot be scraped.'
           description: 'Check that the node runs, that the token is valid, and that Prometheus has the current certificates.'
-          manual: monitoring.md#set-it-up
+          manual: operate/operating.md#set-up-prometheus
 
       - alert: CountersignNoCoordinatorServing
         expr: |
@@ -29,7 +29,7 @@ groups:
         annotations:
           summary: 'No coordinator is known to serve, so nothing is accepted or signed.'
           description: 'Run "countersign doctor". Check the coordinators and their database.'
-          manual: coordinators.md#failover
+          manual: setup/coordinators.md#failover
 
       - alert: CountersignCoordinatorHalted
         expr: countersign_coordinator_halted == 1
@@ -38,7 +38,7 @@ groups:
         annotations:
           summary: 'Coordinator {{ $labels.instance }} cannot write its audit log and accepts nothing.'
           description: 'Free or repair its disk. It resumes by itself.'
-          manual: recovery.md#a-disk-is-full-or-failing
+          manual: operate/recovery.md#a-disk-is-full-or-failing
 
       - alert: CountersignDeviceUnavailable
         expr: max by (cluster, device, state) (countersign_device_state{state=~"down|halted|record-differs"})
@@ -47,7 +47,7 @@ groups:
         annotations:
           summary: 'Device {{ $labels.device }} is in state {{ $labels.state }}.'
           description: 'Run "countersign doctor" on its machine.'
-          manual: operating.md#device-states
+          manual: operate/operating.md#device-states
 
       - alert: CountersignApproverUnavailable
         # A revoked approver is down for good, but has no card expiry.
@@ -59,7 +59,7 @@ groups:
         annotations:
           summary: 'Approver {{ $labels.agent }} cannot be asked.'
           description: '"countersign status" says whether their node is down or halted, or their card is locked or expired.'
-          manual: operating.md#margin
+          manual: operate/operating.md#margin
 
   - name: countersign-margins
     rules:
@@ -70,7 +70,7 @@ groups:
         annotations:
           summary: 'Key {{ $labels.key }} cannot sign.'
           description: '"countersign status" names the devices and approvers that it lacks.'
-          manual: operating.md#margin
+          manual: operate/operating.md#margin
 
       - alert: CountersignKeyWithoutMargin
         expr: min by (cluster, key) (countersign_key_margin) == 0
@@ -79,7 +79,7 @@ groups:
         annotations:
           summary: 'One more lost device and key {{ $labels.key }} cannot sign.'
           description: 'Bring back the devices that "countersign status" names, or add one.'
-          manual: operating.md#margin
+          manual: operate/operating.md#margin
 
       - alert: CountersignKeyDependsOnApprover
         expr: max by (cluster, key) (countersign_key_approvers_indispensable) > 0
@@ -88,7 +88,7 @@ groups:
         annotations:
           summary: 'The loss of one approver would stop key {{ $labels.key }}.'
           description: '"countersign status" names them. Enrol another approver.'
-          manual: people.md#add-people
+          manual: administer/people.md#add-people
 
       - alert: CountersignDeviceWithoutQuorum
         expr: min by (cluster, key, device) (countersign_key_approver_margin) < 0
@@ -97,7 +97,7 @@ groups:
         annotations:
           summary: 'Device {{ $labels.device }} has too few approvers for key {{ $labels.key }}.'
           description: 'Start their node, renew their cards, or enrol another approver.'
-          manual: people.md#rights-and-quorums
+          manual: administer/people.md#rights-and-quorums
 
       - alert: CountersignResharingStuck
         expr: max by (cluster, key) (countersign_key_resharing) == 1
@@ -106,7 +106,7 @@ groups:
         annotations:
           summary: 'The resharing of key {{ $labels.key }} has been pending for an hour.'
           description: '"countersign status" says what it waits for.'
-          manual: devices.md#what-happens
+          manual: administer/devices.md#what-happens
 
       - alert: CountersignRecordUnfinished
         expr: max by (cluster) (countersign_record_promised_devices) > 0
@@ -115,7 +115,7 @@ groups:
         annotations:
           summary: A change of the ring was signed by some devices and never applied.
           description: 'They sign no other change. Run "countersign admin take --promised".'
-          manual: recovery.md#a-signed-change-was-never-applied
+          manual: operate/recovery.md#a-signed-change-was-never-applied
 
       - alert: CountersignBackupUnusable
         expr: max by (cluster, party, kind) (countersign_copy_restorable) == 0
@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: 'No {{ $labels.kind }} of {{ $labels.party }} could be restored.'
           description: '"countersign backup list" says why. Run "countersign backup {{ $labels.party }}".'
-          manual: backups.md#stale-backups
+          manual: operate/backups.md#stale-backups
 
   - name: countersign-expiries
     rules:
@@ -135,7 +135,7 @@ groups:
         annotations:
           summary: 'The card of {{ $labels.agent }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
           description: 'Run "countersign admin renew --all".'
-          manual: administration.md#renew-cards-and-certificates
+          manual: administer/administration.md#renew-cards-and-certificates
 
       - alert: CountersignCertificateExpiring
         expr: min by (cluster, party) (countersign_certificate_not_after_seconds) - time() < 60 * 86400 >= 7 * 86400
@@ -144,7 +144,7 @@ groups:
         annotations:
           summary: 'The TLS certificate of {{ $labels.party }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
           description: 'Run "countersign admin renew --all". Then give Prometheus the new certificates.'
-          manual: administration.md#renew-cards-and-certificates
+          manual: administer/administration.md#renew-cards-and-certificates
 
       - alert: CountersignCardExpiryImminent
         expr: min by (cluster, agent) (countersign_card_not_after_seconds) - time() < 7 * 86400
@@ -153,7 +153,7 @@ groups:
         annotations:
           summary: 'The card of {{ $labels.agent }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
           description: 'Run "countersign admin renew --all".'
-          manual: administration.md#renew-cards-and-certificates
+          manual: administer/administration.md#renew-cards-and-certificates
 
       - alert: CountersignCertificateExpiryImminent
         expr: min by (cluster, party) (countersign_certificate_not_after_seconds) - time() < 7 * 86400
@@ -162,7 +162,7 @@ groups:
         annotations:
           summary: 'The TLS certificate of {{ $labels.party }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
           description: 'Run "countersign admin renew --all". Then give Prometheus the new certificates.'
-          manual: administration.md#renew-cards-and-certificates
+          manual: administer/administration.md#renew-cards-and-certificates
 
       - alert: CountersignCaExpiring
         expr: min by (cluster, key) (countersign_ca_not_after_seconds) - time() < 90 * 86400
@@ -171,7 +171,7 @@ groups:
         annotations:
           summary: 'The certificate chain of key {{ $labels.key }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
           description: 'Run "countersign ca init --renew" for a root. Otherwise run "ca csr" and "ca import".'
-          manual: ca.md#subordinates
+          manual: sign/ca.md#subordinates
 
       - alert: CountersignTokenExpiring
         expr: min by (cluster, requester, token) (countersign_token_not_after_seconds) - time() < 7 * 86400
@@ -194,7 +194,7 @@ groups:
         annotations:
           summary: 'The CRL of key {{ $labels.key }} expires in {{ $value | humanizeDuration }}.'
           description: 'Run "countersign ca crl", and publish the result.'
-          manual: ca.md#revoking
+          manual: sign/ca.md#revoking
 
       - alert: CountersignCrlExpired
         expr: min by (cluster, key) (countersign_crl_next_update_seconds) - time() <= 0
@@ -203,7 +203,7 @@ groups:
         annotations:
           summary: 'The CRL of key {{ $labels.key }} has expired, so verifiers reject its certificates.'
           description: 'Run "countersign ca crl", and publish the result.'
-          manual: ca.md#revoking
+          manual: sign/ca.md#revoking
 
       - alert: CountersignCaDatabaseDown
         expr: countersign_ca_database_up == 0
@@ -212,7 +212,7 @@ groups:
         annotations:
           summary: 'The CA database cannot be read, so the ends of chains and CRLs are unknown.'
           description: 'Run "countersign ca list", and read the cause in the output of the coordinator.'
-          manual: recovery.md#back-up-the-ca-database
+          manual: operate/recovery.md#back-up-the-ca-database
 
   - name: countersign-heartbeats
     rules:
@@ -226,7 +226,7 @@ groups:
         annotations:
           summary: 'Heartbeat source {{ $labels.source }} is not heard by {{ $value }} of its devices.'
           description: 'Start it, or check its network and its clock, before further sources fail.'
-          manual: heartbeats.md#what-counts-as-a-heartbeat
+          manual: setup/heartbeats.md#what-counts-as-a-heartbeat
 
       - alert: CountersignHeartbeatsMissing
         # The silence of a device that does not answer is only an estimate.
@@ -240,7 +240,7 @@ groups:
         annotations:
           summary: 'Device {{ $labels.node }} has heard too few heartbeat sources for {{ $value | humanizeDuration }}.'
           description: 'Check that the sources run, that their datagrams arrive, and that the clocks agree.'
-          manual: heartbeats.md#what-counts-as-a-heartbeat
+          manual: setup/heartbeats.md#what-counts-as-a-heartbeat
 
       - alert: CountersignDeviceDisarmed
         expr: max by (cluster, device) (countersign_device_state{state="no-shares"})
@@ -249,7 +249,7 @@ groups:
         annotations:
           summary: 'Device {{ $labels.device }} is disarmed, or has no usable share.'
           description: 'Its audit log says why: heartbeats, satellites, a threat rule, its build or damaged shares.'
-          manual: operating.md#device-states
+          manual: operate/operating.md#device-states
 
       - alert: CountersignErasurePending
         # Also for a device that does not answer, since it may be running behind a broken link.
@@ -262,7 +262,7 @@ groups:
         annotations:
           summary: 'If device {{ $labels.node }} is running, it erases its shares after {{ $value | humanizeDuration }} of silence in all.'
           description: 'Restore its heartbeat sources now, or stop the device: one that does not run erases nothing.'
-          manual: heartbeats.md#erasing
+          manual: setup/heartbeats.md#erasing
 
   - name: countersign-alarms
     rules:
@@ -277,7 +277,7 @@ groups:
         annotations:
           summary: 'Device {{ $labels.device }} raised the alarm {{ $labels.event }}.'
           description: 'Read the entries of kind "threat" in its audit log.'
-          manual: heartbeats.md#threats-and-alarms
+          manual: setup/heartbeats.md#threats-and-alarms
 
       - alert: CountersignAlarm
         expr: |
@@ -289,7 +289,7 @@ groups:
         annotations:
           summary: 'Device {{ $labels.device }} raised the alarm {{ $labels.event }}.'
           description: 'Read the entries of kind "threat" in its audit log.'
-          manual: heartbeats.md#threats-and-alarms
+          manual: setup/heartbeats.md#threats-and-alarms
 
       - alert: CountersignWrongPartialSignature
         expr: |
@@ -301,7 +301,7 @@ groups:
         annotations:
           summary: 'Device {{ $labels.device }} gave a wrong value. It is faulty or compromised.'
           description: 'Run "countersign rehearse", keep its audit log, and consider replacing it.'
-          manual: recovery.md#a-device-is-lost-or-stolen
+          manual: operate/recovery.md#a-device-is-lost-or-stolen
 
       - alert: CountersignSenderLockedOut
         expr: max by (cluster, device) (countersign_device_locked_out) > 0
@@ -310,7 +310,7 @@ groups:
         annotations:
           summary: 'Device {{ $labels.device }} has locked out a sender.'
           description: '"countersign status" names the sender, and the audit log of the device says why.'
-          manual: heartbeats.md#threats-and-alarms
+          manual: setup/heartbeats.md#threats-and-alarms
 
   - name: countersign-requests
     rules:
@@ -321,7 +321,7 @@ groups:
         annotations:
           summary: '{{ $value }} requests wait in the queue {{ $labels.queue }}.'
           description: 'Look for slow or missing devices and agents, or for a requester who sends too much.'
-          manual: coordinators.md#limits
+          manual: setup/coordinators.md#limits
 
       - alert: CountersignOpenRequestsNearLimit
         expr: max by (cluster) (countersign_requests_open) > 8000
@@ -330,7 +330,7 @@ groups:
         annotations:
           summary: '{{ $value }} requests are open, of at most 10,000.'
           description: 'Have them approved or cancelled.'
-          manual: operating.md#capacity
+          manual: operate/operating.md#capacity
 
       - alert: CountersignManyRefusals
         expr: sum by (cluster, check) (increase(countersign_refusals_total[10m])) > 50
@@ -361,7 +361,7 @@ groups:
         annotations:
           summary: 'Crypto service {{ $labels.instance }} is sealed and serves no application.'
           description: 'Find out why with "countersign service status", then run "service unseal".'
-          manual: service.md#seal-and-unseal
+          manual: service/service.md#seal-and-unseal
 
       - alert: CountersignServiceNotReady
         expr: |
@@ -372,7 +372,7 @@ groups:
         annotations:
           summary: 'Crypto service {{ $labels.instance }} is unsealed, but serves no application.'
           description: '"countersign service status" gives the reason.'
-          manual: service.md#monitor-it
+          manual: service/service.md#monitor-it
 
       - alert: CountersignServiceBehind
         expr: countersign_service_record < on (cluster) group_left max by (cluster) (countersign_ring_record)
@@ -381,7 +381,7 @@ groups:
         annotations:
           summary: 'Crypto service {{ $labels.instance }} lacks the latest record, so it may serve under an old policy.'
           description: 'Check that it reaches a coordinator.'
-          manual: service.md#changes-of-policy
+          manual: service/service.md#changes-of-policy
 
       - alert: CountersignServiceFailing
         expr: |
@@ -393,4 +393,4 @@ groups:
         annotations:
           summary: 'Crypto service {{ $labels.instance }} answers calls with {{ $labels.outcome }}.'
           description: 'Check its load, its store, its engines and its disk.'
-          manual: service.md#call-it-with-curl
+          manual: service/service.md#call-it-with-curl

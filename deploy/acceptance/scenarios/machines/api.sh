@@ -20,8 +20,9 @@ PATH=$PWD/bin:$PATH says 0 '^Verified OK$' bash -euo pipefail example.sh
 
 # The Java programs have no Akka, database driver or server code on their class path.
 # shellcheck disable=SC2016 # The backticks are Markdown's.
-awk '/^```/ { file = ""; if ($0 == "```java") file = (++n == 1 ? "Sign.java" : n == 2 ? "SignJwt.java" : "Archive.java"); next }
-  file { print >file }' "$docs/java-client.md"
+awk '/^```/ { if (file) printf "%s", text >file; file = text = ""; next }
+  /^public class / { file = $3 ".java" }
+  { text = text $0 "\n" }' "$docs/develop/java-client.md"
 path=$root/deploy/client/target/classes:$root/protocol/target/classes
 for library in config bcprov bcpkix bcutil bcpg nimbus-jose-jwt jackson-{core,databind,annotations,dataformat-cbor} jna conscrypt slf4j-api jspecify; do
   path=$path$(printf ':%s' "$root/deploy/target/lib/$library"-*.jar)

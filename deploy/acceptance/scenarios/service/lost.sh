@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# The runbook of docs/recovery.md for a lost service. A domain whose services were all revoked goes to a new one with an empty store.
+# The runbook of docs/operate/recovery.md for a lost service. A domain whose services were all revoked goes to a new one with an empty store.
 # That one is lost and restored from a backup that lacks a rotation, and then lost and replaced. Only an imported key needs the backup.
 node=crypto-3
 people=$work/people

@@ -144,7 +144,7 @@ class ManualTest {
       all("(\\S+)", list).forEach(step -> run.add(name + "/" + step));
     }
     Set<String> rows =
-        all("(?m)^\\| ([A-Z]\\d+ \\|.*) \\|$", Files.readString(DOCS.resolve("capabilities.md")));
+        all("(?m)^\\| ([A-Z]\\d+ \\|.*) \\|$", Files.readString(DOCS.resolve("reference/capabilities.md")));
 
     assertThat(rows)
         .isNotEmpty()
@@ -161,8 +161,8 @@ class ManualTest {
     String source = Files.readString(files("LoseADeviceTest\\.java").get(0));
     String example = source.substring(source.indexOf("import "));
 
-    assertThat(Files.readString(DOCS.resolve("chaos-testing.md")))
-        .withFailMessage("copy LoseADeviceTest, from its first import on, into chaos-testing.md")
+    assertThat(Files.readString(DOCS.resolve("develop/testing.md")))
+        .withFailMessage("copy LoseADeviceTest, from its first import on, into develop/testing.md")
         .contains("```java\n" + example + "```\n");
   }
 
