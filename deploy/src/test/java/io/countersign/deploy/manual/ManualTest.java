@@ -159,10 +159,11 @@ class ManualTest {
   @Test
   void theChaosPageShowsTheExampleThatIsTested() throws IOException {
     String source = Files.readString(files("LoseADeviceTest\\.java").get(0));
-    String example = source.substring(source.indexOf("import "));
+    int start = source.indexOf("  /** The network.");
+    String example = source.substring(start, source.indexOf("\n\n", start) + 1);
 
     assertThat(Files.readString(DOCS.resolve("develop/testing.md")))
-        .withFailMessage("copy LoseADeviceTest, from its first import on, into develop/testing.md")
+        .withFailMessage("copy LoseADeviceTest.deliver into develop/testing.md")
         .contains("```java\n" + example + "```\n");
   }
 

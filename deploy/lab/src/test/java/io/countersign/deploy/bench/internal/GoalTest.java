@@ -24,7 +24,7 @@ class GoalTest {
 
   @Test
   void theManualStatesEveryTarget() throws IOException {
-    List<String> manual = Files.readAllLines(Path.of("../docs/operate/performance.md"));
+    List<String> manual = Files.readAllLines(Path.of("../docs/develop/testing.md"));
     for (Goal goal : Goal.values()) {
       Row row = goal.row("", 1, "");
       assertThat(manual.stream().filter(line -> line.startsWith("| " + label(goal) + " |")))
