@@ -144,7 +144,9 @@ class ManualTest {
       all("(\\S+)", list).forEach(step -> run.add(name + "/" + step));
     }
     Set<String> rows =
-        all("(?m)^\\| ([A-Z]\\d+ \\|.*) \\|$", Files.readString(DOCS.resolve("reference/capabilities.md")));
+        all(
+            "(?m)^\\| ([A-Z]\\d+ \\|.*) \\|$",
+            Files.readString(DOCS.resolve("reference/capabilities.md")));
 
     assertThat(rows)
         .isNotEmpty()
