@@ -1,24 +1,14 @@
 package io.countersign.deploy.cli.internal.inbox;
 
-import io.countersign.agent.internal.delegation.DeskCalls.Matter;
-import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.inbox.PreparedApproval;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.client.ApiException;
-import io.countersign.deploy.review.internal.PolicyReview;
-import io.countersign.deploy.review.internal.Review;
-import io.countersign.deploy.review.internal.SafeText;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -46,8 +36,6 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class ApproveCommand implements Callable<Integer> {
   private static final Duration SHORTEST = Duration.ofMinutes(1);
-  private static final String CHAIN = "approval:chain";
-  private static final int MOST_TRIES = 5;
 
   @Mixin private ApproverOptions options = new ApproverOptions();
   @Mixin private ForOption behalf = new ForOption();
@@ -57,7 +45,13 @@ public final class ApproveCommand implements Callable<Integer> {
 
   @Mixin private DocumentOptions document = new DocumentOptions();
 
-  @Mixin private SpokenDigest digest = new SpokenDigest();
+  @Option(
+      names = "--digest",
+      paramLabel = "HEX",
+      description =
+          "For a request made from a digest alone, as by a PKCS#11 tool: the digest that the"
+              + " requester gave you in person or by phone. You approve without seeing a document.")
+  private Optional<String> digest = Optional.empty();
 
   @Option(
       names = "--valid-for",
@@ -66,7 +60,7 @@ public final class ApproveCommand implements Callable<Integer> {
       description =
           "Let your approval lapse after this time, at least 1m (default: with the request; a bare"
               + " number is minutes).")
-  private Duration validFor = Duration.ofSeconds(SigningRequest.LAST_SECOND);
+  private Duration validFor = PreparedApproval.UNTIL_REQUEST_ENDS;
 
   @Option(
       names = "--yes",
@@ -79,64 +73,19 @@ public final class ApproveCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--valid-for must be at least 1m, so that the devices get it in time");
     }
-    try (Approver person = Approver.open(options, behalf)) {
-      Approver.VerifiedRequest asked = person.toDecide(request, behalf);
-      Optional<Octets> content = digest.isGiven() ? Optional.empty() : read(person, asked);
-      Review review =
-          digest.isGiven()
-              ? digest.confirm(asked.signed().request(), document.isGiven())
-              : document.review(person, asked, content);
-      Octets enclosed = asked.enclosesDocument() ? content.orElse(null) : null;
-      Sheet sheet =
-          Sheet.of(person, asked).following(predecessors(person, asked, enclosed)).showing(review);
+    Optional<String> principal = behalf.principal();
+    try (Approver person = options.open()) {
+      PreparedApproval approval =
+          PreparedApproval.of(
+              person, person.toDecide(request, principal), document.check(), digest);
       if (!options.json()) {
-        sheet.lines().forEach(Console::say);
+        approval.sheet().lines().forEach(Console::say);
       }
-      if (review.kind().equals(PolicyReview.UNSEEN)) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
-            "nothing is signed, because the new policy cannot be shown: ask the requester to upload"
-                + " it with 'countersign admin policy FILE'");
-      }
+      approval.requireShown();
       confirm(person.name(), terminal());
-      return submit(person, sheet, enclosed);
+      return Decisions.report(
+          person, approval.submit(validFor, Console::say), Statement.APPROVE, options.json());
     }
-  }
-
-  /** Signs and sends the approvals, again if somebody else extends a chain first. */
-  private int submit(Approver person, Sheet confirmed, @Nullable Octets enclosed)
-      throws InterruptedException {
-    Sheet sheet = confirmed;
-    String id = sheet.summary().id();
-    for (int tries = 1; ; tries++) {
-      Approver.VerifiedRequest asked = sheet.asked();
-      Outcome outcome = sign(person, asked, enclosed);
-      outcome.notes().forEach(note -> Console.say(SafeText.line(note, Decisions.LONGEST_NOTE)));
-      if (outcome.missing() > 0) {
-        return Decisions.waiting(person, sheet, Statement.APPROVE, outcome, options.json());
-      }
-      List<String> approvals = outcome.signed();
-      if (approvals.isEmpty()) {
-        Console.say("your approval counts already; to change it, withdraw it first");
-        return approved(person, sheet);
-      }
-      try {
-        return approved(person, sheet.about(asked.now(person.inbox().approveAll(id, approvals))));
-      } catch (ApiException e) {
-        if (tries == MOST_TRIES || !String.valueOf(e.getMessage()).startsWith(CHAIN)) {
-          throw e;
-        }
-      }
-      Approver.VerifiedRequest again = person.asked(id);
-      sheet = sheet.about(again).following(predecessors(person, again, enclosed));
-      Console.say("the earlier approvals changed meanwhile, so your card signs again");
-      sheet.chainLines().forEach(Console::say);
-    }
-  }
-
-  private int approved(Approver person, Sheet sheet) {
-    Decisions.report(person, sheet, "approved", options.json());
-    return ExitCode.DONE.code();
   }
 
   @SuppressWarnings("SystemConsoleNull")
@@ -162,64 +111,6 @@ public final class ApproveCommand implements Callable<Integer> {
     String answer = terminal.get().apply(name + ", is this what you approve? Type yes: ");
     if (answer == null || !answer.strip().equals("yes")) {
       throw new CommandFailure(ExitCode.REFUSED, "not confirmed, so nothing is signed");
-    }
-  }
-
-  /** Verifies the document, and returns it unless it is the person's own copy and too large. */
-  private Optional<Octets> read(Approver person, Approver.VerifiedRequest asked)
-      throws IOException, InterruptedException {
-    if (document.isGiven()) {
-      return document.ownCopy(person, asked);
-    }
-    if (!asked.enclosesDocument()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "only the document's digest was sent: name your own copy with --document FILE"
-              + (SpokenDigest.suits(asked.signed().request())
-                  ? ", or ask the requester for the digest and give it with --digest HEX"
-                  : ""));
-    }
-    return Optional.of(person.content(asked));
-  }
-
-  private static Map<String, List<String>> predecessors(
-      Approver person, Approver.VerifiedRequest asked, @Nullable Octets enclosed) {
-    try {
-      return person
-          .hand()
-          .predecessors(asked.signed().id(), asked.shown().request(), enclosed, asked.chains());
-    } catch (EvidenceException e) {
-      throw Decisions.unsigned(e);
-    }
-  }
-
-  /**
-   * Has the card or the node sign, with the unlock offers as they are after the person's reading.
-   */
-  private Outcome sign(Approver person, Approver.VerifiedRequest asked, @Nullable Octets enclosed)
-      throws InterruptedException {
-    Octets id = asked.signed().id();
-    String text = asked.shown().request();
-    Map<String, String> offers =
-        asked.offers().isEmpty() ? Map.of() : person.asked(id.hex()).offers();
-    try {
-      if (person.atNode().isPresent()) {
-        Octets content = enclosed == null ? Octets.EMPTY : enclosed;
-        Matter matter = new Matter(text, content, asked.chains(), offers, validFor.toSeconds(), "");
-        return person
-            .delegating()
-            .act(person.atNode().get(), Statement.APPROVE, asked.signed(), matter);
-      }
-      List<String> signed = new ArrayList<>();
-      List<String> notes = new ArrayList<>();
-      person
-          .hand()
-          .approveAll(id, text, enclosed, asked.chains(), validFor)
-          .forEach(approval -> signed.add(approval.jws().text()));
-      signed.addAll(person.hand().answers(id, text, enclosed, offers, notes::add));
-      return Outcome.done(List.of(), signed, notes);
-    } catch (EvidenceException e) {
-      throw Decisions.unsigned(e);
     }
   }
 }

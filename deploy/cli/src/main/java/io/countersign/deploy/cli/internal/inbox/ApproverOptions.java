@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.inbox.PolicyTexts;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
@@ -107,6 +108,35 @@ public final class ApproverOptions {
     List<Path> files = new ArrayList<>(card.files());
     connectionPath().ifPresent(files::add);
     return files;
+  }
+
+  /** A step that must not wait for the coordinator. */
+  @FunctionalInterface
+  interface Offline {
+    void run(Ring cached, ApproverCard card) throws InterruptedException;
+  }
+
+  Approver open() throws InterruptedException {
+    return openAfter((cached, opened) -> {});
+  }
+
+  /** As {@link #open}, but first runs a step on the connection file's cached records, if any. */
+  Approver openAfter(Offline step) throws InterruptedException {
+    Optional<ConnectionFile> file = connectionFile();
+    if (file.isEmpty()) {
+      return Approver.over(requester(), this::unlock);
+    }
+    ApproverCard opened = unlock();
+    try {
+      CardConnection own = connect(file.get(), opened);
+      if (!own.records().isEmpty()) {
+        step.run(own.ring(), opened);
+      }
+      return Approver.over(own, opened);
+    } catch (RuntimeException | InterruptedException e) {
+      opened.close();
+      throw e;
+    }
   }
 
   Session requester() {

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -87,7 +88,7 @@ public final class DelegateCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--count must be at least 1; leave it out for no limit");
     }
-    try (Approver person = Approver.open(options)) {
+    try (Approver person = options.open()) {
       if (name.filter(typed -> !typed.equals(person.name())).isPresent()) {
         throw new CommandFailure(
             ExitCode.REFUSED,

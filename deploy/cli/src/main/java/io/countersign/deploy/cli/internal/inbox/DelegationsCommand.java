@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
@@ -41,18 +42,13 @@ public final class DelegationsCommand implements Callable<Integer> {
 
   private List<DelegationView> fetch() throws InterruptedException {
     if (options.isPerson()) {
-      try (Approver person = Approver.open(options)) {
-        return of(person);
+      try (Approver person = options.open()) {
+        return person.delegations();
       }
     }
     try (Session session = options.requester()) {
       RecordSync.refresh(session);
       return PolicyDetails.exist(session.ring()) ? session.api().delegations() : List.of();
     }
-  }
-
-  /** Returns the delegations from and to a person, and their roles. Earlier rings have none. */
-  static List<DelegationView> of(Approver person) throws InterruptedException {
-    return PolicyDetails.exist(person.ring()) ? person.inbox().delegations() : List.of();
   }
 }

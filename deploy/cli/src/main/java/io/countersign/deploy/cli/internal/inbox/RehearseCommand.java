@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
@@ -89,7 +90,7 @@ public final class RehearseCommand implements Callable<Integer> {
   }
 
   private ExitCode answer() throws InterruptedException {
-    try (Approver person = Approver.open(options)) {
+    try (Approver person = options.open()) {
       List<Question> questions = person.inbox().rehearsals().stream().limit(MOST_ANSWERS).toList();
       for (Question question : questions) {
         Answer answer = person.rehearse(question);

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.session.DelegationIds;
 import io.countersign.agent.ApproverCard;
 import io.countersign.coordinator.internal.delegation.DelegationView;
@@ -36,7 +37,7 @@ public final class RevokeDelegationCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (Approver person = Approver.openAfter(options, this::revokeByFullId)) {
+    try (Approver person = options.openAfter(this::revokeByFullId)) {
       revokeByFullId(person.ring(), person.card());
       DelegationCertificate terms =
           atNodes.destroyed().isPresent() ? atNodes.destroyed().get() : revokeListed(person);

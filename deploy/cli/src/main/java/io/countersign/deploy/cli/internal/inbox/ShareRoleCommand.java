@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.SafeText;
@@ -30,7 +31,7 @@ public final class ShareRoleCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (Approver person = Approver.open(options)) {
+    try (Approver person = options.open()) {
       List<String> holders = person.delegating().share(role);
       if (options.json()) {
         Console.json(Map.of("role", role, "holders", holders));
@@ -38,7 +39,7 @@ public final class ShareRoleCommand implements Callable<Integer> {
         Console.print(SafeText.line(String.join(", ", holders)) + " can act as " + role);
       }
     } catch (EvidenceException e) {
-      throw e.check().startsWith("delegation") ? Decisions.unsigned(e) : e;
+      throw e.check().startsWith("delegation") ? Approver.unsigned(e) : e;
     }
     return ExitCode.DONE.code();
   }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.admin.internal.session.RequestProgress;
 import io.countersign.admin.internal.session.Session;
@@ -74,7 +75,7 @@ public final class WatchCommand implements Callable<Integer> {
       request = RequestIds.digits(request);
     }
     if (options.isPerson()) {
-      try (Approver person = Approver.open(options)) {
+      try (Approver person = options.open()) {
         return follow(
             request.isEmpty()
                 ? () -> person.inbox().list()

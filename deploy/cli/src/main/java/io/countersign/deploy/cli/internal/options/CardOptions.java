@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.options;
 
+import io.countersign.admin.internal.card.Cards;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
@@ -7,7 +8,6 @@ import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.PublicCard;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.client.internal.HeldLocation;
 import io.countersign.protocol.evidence.Ring;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,8 +83,7 @@ public final class CardOptions {
       throw new CommandFailure(
           ExitCode.LOCAL, "this needs your card: name it with --card FILE or $COUNTERSIGN_CARD");
     }
-    CardLocation plain = CardLocation.parse(card);
-    return plain.file().<CardLocation>flatMap(HeldLocation::in).orElse(plain);
+    return Cards.locate(card);
   }
 
   /** Returns the card's file and the PIN file, which no output may replace. */
@@ -103,27 +102,14 @@ public final class CardOptions {
    * Unlocks a card of the ring. The caller closes it.
    *
    * @param options decides whether the user may be prompted for the PIN
-   * @throws CommandFailure if it cannot be opened, or the configuration record lists a different
-   *     card
+   * @throws io.countersign.admin.AdminException if it cannot be opened, or the configuration record
+   *     lists a different card
    */
   public ApproverCard unlock(Ring ring, RingOptions options) {
     if (isGiven() && !agent.isEmpty() && ring.agent(agent).isEmpty()) {
-      throw notEnrolled(ring, agent);
+      throw Cards.notEnrolled(ring, agent);
     }
-    ApproverCard opened = unlock(options);
-    String name = opened.name();
-    if (ring.agent(name).filter(known -> known.serial().equals(opened.serial())).isPresent()) {
-      return opened;
-    }
-    opened.close();
-    throw ring.agent(name).isEmpty()
-        ? notEnrolled(ring, name)
-        : new CommandFailure(
-            ExitCode.REFUSED,
-            "this is not the card of "
-                + name
-                + " in the ring's record: use that card, or have this one enrolled with"
-                + " 'countersign admin replace-card'");
+    return Cards.requireEnrolled(ring, unlock(options));
   }
 
   /** Unlocks the card, whether or not a ring lists it. The caller closes it. */
@@ -171,12 +157,5 @@ public final class CardOptions {
 
   private static PinPrompt prompt(boolean nonInteractive) {
     return new PinPrompt(nonInteractive, "--pin-file FILE or $COUNTERSIGN_PIN_FILE");
-  }
-
-  private static CommandFailure notEnrolled(Ring ring, String name) {
-    return new CommandFailure(
-        ExitCode.REFUSED,
-        "ring %s has no agent '%s': have the card enrolled with 'countersign admin add-agent'"
-            .formatted(ring.name(), name));
   }
 }

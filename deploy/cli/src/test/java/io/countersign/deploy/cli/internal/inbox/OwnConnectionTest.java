@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.inbox.Seats;
 import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;

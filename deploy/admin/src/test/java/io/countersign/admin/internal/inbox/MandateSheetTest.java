@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.inbox;
+package io.countersign.admin.internal.inbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.inbox;
+package io.countersign.admin.internal.inbox;
 
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.delegation.DelegationView;
@@ -6,8 +6,8 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import java.util.List;
 
-/** Works out in whose names a person can still decide on a listed request. */
-record Seats(String person, Ring ring, List<DelegationView> delegations) {
+/** The names in which a person can still decide on a listed request. */
+public record Seats(String person, Ring ring, List<DelegationView> delegations) {
 
   /** Returns true if the request waits for the person's own decision. */
   boolean awaitsOwn(RequestView view) {
@@ -15,7 +15,7 @@ record Seats(String person, Ring ring, List<DelegationView> delegations) {
   }
 
   /** Returns the delegations and roles under which the person could decide now. */
-  List<DelegationView> forOthers(RequestView view) {
+  public List<DelegationView> forOthers(RequestView view) {
     return delegations.stream()
         .filter(one -> one.empowers(person) && covers(one, view.key()))
         .filter(one -> awaits(one.principal(), view))

@@ -1,9 +1,9 @@
-package io.countersign.deploy.cli.internal.inbox;
+package io.countersign.admin.internal.inbox;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.client.internal.formats.SigningInputs;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Compares the entries of a batch with the files of the same names below a directory. */
+/** The comparison of the entries of a batch with the files of the same names below a directory. */
 final class BatchCopies {
   private static final int MOST_FILES = 100_000;
 
@@ -34,7 +34,7 @@ final class BatchCopies {
    * Returns the slots whose documents match a file. Only an entry whose content is in the list, and
    * so on the sheet, may have no file.
    *
-   * @throws CommandFailure if a file is missing or differs
+   * @throws AdminException if a file is missing or differs
    */
   static Set<Integer> confirm(Mandate batch, Path directory) throws IOException {
     Map<String, List<Path>> files = files(directory);
@@ -47,15 +47,15 @@ final class BatchCopies {
       if (anyMatches(copies, entry, entries.get(slot).enclosed())) {
         confirmed.add(slot);
       } else if (!copies.isEmpty()) {
-        throw new CommandFailure(
-            ExitCode.INTEGRITY,
+        throw new AdminException(
+            Reason.INTEGRITY,
             SafeText.line(copies.get(0).toString())
                 + " is not the document of "
                 + which
                 + ": nothing is signed");
       } else if (entries.get(slot).enclosed().isEmpty()) {
-        throw new CommandFailure(
-            ExitCode.INTEGRITY,
+        throw new AdminException(
+            Reason.INTEGRITY,
             "the batch has "
                 + which
                 + ", and "
@@ -86,8 +86,8 @@ final class BatchCopies {
       Iterator<Path> paths = walk.iterator();
       for (int seen = 0; paths.hasNext(); seen++) {
         if (seen == MOST_FILES) {
-          throw new CommandFailure(
-              ExitCode.LOCAL,
+          throw new AdminException(
+              Reason.LOCAL,
               directory + " holds more than " + MOST_FILES + " files: name a smaller directory");
         }
         Path path = paths.next();

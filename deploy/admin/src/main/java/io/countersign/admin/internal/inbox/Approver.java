@@ -1,6 +1,8 @@
-package io.countersign.deploy.cli.internal.inbox;
+package io.countersign.admin.internal.inbox;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.card.Cards;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.admin.internal.session.Session;
@@ -9,15 +11,13 @@ import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.delegation.Authority;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Inbox;
 import io.countersign.deploy.client.internal.CardConnection;
 import io.countersign.deploy.client.internal.ChainedView;
 import io.countersign.deploy.client.internal.Delegating;
-import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Hex;
@@ -32,9 +32,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
-/** An approver at a terminal, with their card open. {@link #close()} erases the card's key. */
-final class Approver implements AutoCloseable {
+/**
+ * An approver whose card is open, for at most one decision. {@link #close()} erases the card's key.
+ */
+public final class Approver implements AutoCloseable {
   private static final int ID_OCTETS = 32;
   private static final int NOT_FOUND = 404;
 
@@ -56,7 +59,7 @@ final class Approver implements AutoCloseable {
    * @param chains the approvals so far, by device, unverified
    * @param offers as {@link ChainedView#offers}
    */
-  record VerifiedRequest(
+  public record VerifiedRequest(
       SignedRequest signed,
       InboxView shown,
       Map<String, List<String>> chains,
@@ -99,58 +102,32 @@ final class Approver implements AutoCloseable {
     this.principal = card.name();
   }
 
-  /** Opens the card, and the inbox of the person or role that the option names. */
-  static Approver open(ApproverOptions options, ForOption behalf) throws InterruptedException {
-    Optional<String> named = behalf.principal();
-    Approver person = open(options);
-    person.principal = named.orElse(person.name());
-    return person;
-  }
-
-  /** Fetches the records before it looks the card up, so that a new card is known. */
-  static Approver open(ApproverOptions options) throws InterruptedException {
-    return openAfter(options, (cached, card) -> {});
-  }
-
-  /** A step that must not wait for the coordinator. */
-  @FunctionalInterface
-  interface Offline {
-    void run(Ring cached, ApproverCard card) throws InterruptedException;
-  }
-
-  /** As {@link #open}, but first runs a step on the connection file's cached records, if any. */
-  static Approver openAfter(ApproverOptions options, Offline step) throws InterruptedException {
-    Optional<ConnectionFile> file = options.connectionFile();
-    return file.isPresent() ? withOwnConnection(options, file.get(), step) : asRequester(options);
-  }
-
-  private static Approver withOwnConnection(
-      ApproverOptions options, ConnectionFile file, Offline step) throws InterruptedException {
-    ApproverCard card = options.unlock();
-    try {
-      CardConnection connection = options.connect(file, card);
-      if (!connection.records().isEmpty()) {
-        step.run(connection.ring(), card);
-      }
-      Inbox inbox = Inbox.over(connection, card);
-      Ring ring = connection.ring();
-      if (ring.agent(card.name()).filter(known -> known.serial().equals(card.serial())).isEmpty()) {
-        throw new CommandFailure(
-            ExitCode.REFUSED, "this is not the card of " + card.name() + " in the ring's record");
-      }
-      return new Approver(ring, card, inbox, () -> {});
-    } catch (RuntimeException | InterruptedException e) {
-      card.close();
-      throw e;
+  /**
+   * Opens the inbox over the card's own connection. The records are fetched before the card is
+   * looked up, so that a new card is known. A failure leaves the card open.
+   */
+  public static Approver over(CardConnection connection, ApproverCard card)
+      throws InterruptedException {
+    Inbox inbox = Inbox.over(connection, card);
+    Ring ring = connection.ring();
+    if (!Cards.isEnrolled(ring, card)) {
+      throw new AdminException(
+          Reason.REFUSED, "this is not the card of " + card.name() + " in the ring's record");
     }
+    return new Approver(ring, card, inbox, () -> {});
   }
 
-  private static Approver asRequester(ApproverOptions options) throws InterruptedException {
-    Session session = options.requester();
+  /**
+   * Opens the inbox over a requester's session, which the approver then owns.
+   *
+   * @param unlock opens a card that the current record lists
+   */
+  public static Approver over(Session session, Function<Ring, ApproverCard> unlock)
+      throws InterruptedException {
     try {
       RecordSync.refresh(session);
       Ring ring = session.ring();
-      ApproverCard card = options.unlock(ring);
+      ApproverCard card = unlock.apply(ring);
       return new Approver(ring, card, new Inbox(session.api(), ring, card), session::close);
     } catch (RuntimeException | InterruptedException e) {
       session.close();
@@ -158,41 +135,42 @@ final class Approver implements AutoCloseable {
     }
   }
 
-  String name() {
+  public String name() {
     return card.name();
   }
 
-  Answer rehearse(Question question) {
+  public Answer rehearse(Question question) {
     return hand.rehearse(question);
   }
 
-  ApproverCard card() {
+  public ApproverCard card() {
     return card;
   }
 
-  Ring ring() {
+  public Ring ring() {
     return ring;
   }
 
-  String principal() {
+  public String principal() {
     return principal;
   }
 
   /** Returns the inbox of the {@link #principal}. */
-  Inbox inbox() {
+  public Inbox inbox() {
     return principal.equals(name()) ? inbox : inbox.actingFor(principal);
   }
 
-  Inbox ownInbox() {
-    return inbox;
+  /** Returns the delegations from and to a person, and their roles. Earlier rings have none. */
+  public List<DelegationView> delegations() throws InterruptedException {
+    return PolicyDetails.exist(ring) ? inbox().delegations() : List.of();
   }
 
-  Delegating delegating() {
+  public Delegating delegating() {
     return new Delegating(ring, card, inbox, Clock.systemUTC());
   }
 
   /** Returns the right under which the person decides, after {@link #toDecide}. */
-  Optional<Authority> authority() {
+  public Optional<Authority> authority() {
     return authority;
   }
 
@@ -205,15 +183,17 @@ final class Approver implements AutoCloseable {
    * Fetches a request to decide on, and sets the {@link #hand} for it. Unless a principal is named,
    * people act for themselves if they may, and otherwise for the only one for whom they can.
    */
-  VerifiedRequest toDecide(String typed, ForOption behalf) throws InterruptedException {
-    VerifiedRequest asked = behalf.principal().isPresent() ? resolved(typed) : inAnyRight(typed);
+  public VerifiedRequest toDecide(String typed, Optional<String> behalf)
+      throws InterruptedException {
+    principal = behalf.orElse(name());
+    VerifiedRequest asked = behalf.isPresent() ? resolved(typed) : inAnyRight(typed);
     if (!principal.equals(name())) {
       try {
         Authority right = delegating().authority(principal, asked.signed().request());
         authority = Optional.of(right);
         hand = right.hand(ring, card, Clock.systemUTC());
       } catch (EvidenceException e) {
-        throw Decisions.unsigned(e);
+        throw unsigned(e);
       }
     }
     return asked;
@@ -234,8 +214,8 @@ final class Approver implements AutoCloseable {
       approvable(typed).ifPresent(found -> ways.add(other));
     }
     if (ways.size() > 1) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           "you can act for %s, and count only once: choose one with --for NAME"
               .formatted(SafeText.line(String.join(" or ", ways))));
     }
@@ -253,7 +233,7 @@ final class Approver implements AutoCloseable {
         throw e;
       }
     } catch (AdminException e) {
-      if (FailureHandler.exit(e) != ExitCode.REMOTE) {
+      if (e.reason() != Reason.REMOTE) {
         throw e;
       }
     }
@@ -269,7 +249,7 @@ final class Approver implements AutoCloseable {
    *
    * @param id a whole id, which may come from the coordinator
    */
-  VerifiedRequest asked(String id) throws InterruptedException {
+  public VerifiedRequest asked(String id) throws InterruptedException {
     if (!Hex.spells(id, ID_OCTETS)) {
       throw new EvidenceException("request:id", "the coordinator lists a malformed request id");
     }
@@ -283,7 +263,7 @@ final class Approver implements AutoCloseable {
   }
 
   /** Fetches a request's document and verifies its hash. */
-  Octets content(VerifiedRequest asked) throws InterruptedException {
+  public Octets content(VerifiedRequest asked) throws InterruptedException {
     Octets content = inbox().content(asked.signed().id().hex());
     asked.signed().requireContent(content.toByteArray());
     return content;
@@ -292,6 +272,14 @@ final class Approver implements AutoCloseable {
   /** Fetches the newest CRL of a request's key, unverified. */
   Optional<Octets> newestCrl(VerifiedRequest asked) throws InterruptedException {
     return inbox().newestCrl(asked.signed().id().hex());
+  }
+
+  /** Explains why a request gets no decision. */
+  public static AdminException unsigned(EvidenceException e) {
+    boolean forged = e.check().equals("request:digest") || e.check().equals("approval:chain");
+    return new AdminException(
+        forged ? Reason.INTEGRITY : Reason.REFUSED,
+        "nothing is signed: " + SafeText.line(String.valueOf(e.getMessage())));
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.inbox;
+package io.countersign.admin.internal.inbox;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.agent.internal.delegation.Authority;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * @param authority present if the person acts for that approver
  * @param follows by device, the verified approvers whom this person's approval follows
  */
-record Sheet(
+public record Sheet(
     Ring ring,
     String agent,
     Optional<Authority> authority,
@@ -32,12 +32,12 @@ record Sheet(
     Optional<Review> review,
     Map<String, List<String>> follows) {
 
-  static Sheet of(Approver person, Approver.VerifiedRequest asked) {
+  public static Sheet of(Approver person, Approver.VerifiedRequest asked) {
     return new Sheet(
         person.ring(), person.principal(), person.authority(), asked, Optional.empty(), Map.of());
   }
 
-  Sheet showing(Review content) {
+  public Sheet showing(Review content) {
     return new Sheet(ring, agent, authority, asked, Optional.of(content), follows);
   }
 
@@ -49,11 +49,11 @@ record Sheet(
     return new Sheet(ring, agent, authority, later, review, follows);
   }
 
-  RequestSummary summary() {
+  public RequestSummary summary() {
     return RequestSummary.of(asked, agent);
   }
 
-  List<String> lines() {
+  public List<String> lines() {
     List<String> lines = new ArrayList<>(summary().signedLines());
     linkedPerson()
         .ifPresent(name -> lines.add("linked to " + name + ", who controls that requester"));
@@ -96,7 +96,7 @@ record Sheet(
         .toList();
   }
 
-  ObjectNode json() {
+  public ObjectNode json() {
     ObjectNode json = json(summary()).put("requesterPerson", linkedPerson().orElse(""));
     review.ifPresent(content -> json.putPOJO("content", content));
     authority.ifPresent(right -> json.put("for", agent).put("acting", right.acting().text()));
@@ -106,7 +106,7 @@ record Sheet(
         .putPOJO("claimed", standing());
   }
 
-  static ObjectNode json(RequestSummary summary) {
+  public static ObjectNode json(RequestSummary summary) {
     return Json.read("sheet", Json.write(summary), ObjectNode.class);
   }
 
@@ -130,7 +130,7 @@ record Sheet(
         .filter(name -> !name.isEmpty());
   }
 
-  private List<String> warnings() {
+  public List<String> warnings() {
     List<String> warnings =
         new ArrayList<>(SafeText.warnings("the document's name", request().name()));
     review.ifPresent(content -> warnings.addAll(content.warnings()));

@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.inbox;
+package io.countersign.admin.internal.inbox;
 
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.review.internal.SafeText;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param decision this approver's decision: {@code open}, {@code approved} or {@code refused}
  * @param missing what the request is waiting for, or empty
  */
-record RequestSummary(
+public record RequestSummary(
     String id,
     String name,
     long size,
@@ -118,7 +118,7 @@ record RequestSummary(
   }
 
   /** Says in a sentence what becomes of the request after a decision. */
-  String outlook() {
+  public String outlook() {
     return explained(
         switch (state) {
           case RequestView.COLLECTING -> "it needs more approvals";
@@ -137,7 +137,7 @@ record RequestSummary(
   }
 
   /** Formats the summary as one line of a list. */
-  String line() {
+  public String line() {
     return SafeText.line(
         "%s  %-8s  %s, %s, key %s, asked by %s, until %s, %s"
             .formatted(

@@ -1,0 +1,58 @@
+package io.countersign.admin;
+
+import io.countersign.admin.internal.inbox.PreparedApproval;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A request as {@link ApproverClient#read} verified it on this machine. Approving takes the sheet,
+ * so that what is signed is what was read.
+ */
+public final class ApprovalSheet {
+  final ApproverClient reader;
+  final PreparedApproval approval;
+
+  ApprovalSheet(ApproverClient reader, PreparedApproval approval) {
+    this.reader = reader;
+    this.approval = approval;
+  }
+
+  /** Returns the request's full id. */
+  public String id() {
+    return approval.sheet().summary().id();
+  }
+
+  /** Returns the document's name, which the requester chose. */
+  public String name() {
+    return approval.sheet().summary().name();
+  }
+
+  /** Returns the name of the key that would sign. */
+  public String key() {
+    return approval.sheet().summary().key();
+  }
+
+  /** Returns the name of the requester, whose signature is verified. */
+  public String requester() {
+    return approval.sheet().summary().requester();
+  }
+
+  /** Returns the bytes to be signed, if the request encloses them. */
+  public Optional<byte[]> content() {
+    return approval.enclosed().map(Octets::toByteArray);
+  }
+
+  /** Returns what deserves a second look, such as invisible characters. */
+  public List<String> warnings() {
+    return List.copyOf(approval.sheet().warnings());
+  }
+
+  /**
+   * Returns the sheet for a person: the verified facts, then the coordinator's claims. The wording
+   * may change.
+   */
+  public List<String> lines() {
+    return List.copyOf(approval.sheet().lines());
+  }
+}

@@ -1,0 +1,200 @@
+package io.countersign.admin;
+
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.card.Cards;
+import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.inbox.Decision;
+import io.countersign.admin.internal.inbox.Dissents;
+import io.countersign.admin.internal.inbox.DocumentCheck;
+import io.countersign.admin.internal.inbox.InboxListing;
+import io.countersign.admin.internal.inbox.PreparedApproval;
+import io.countersign.agent.ApproverCard;
+import io.countersign.agent.CardException;
+import io.countersign.client.ClientException;
+import io.countersign.client.Outcome;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.client.internal.CardConnection;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.EvidenceException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An approver's client, with the checks of {@code countersign approve}. It needs a card and the
+ * ring's connection file, and fetches the ring's new records before it lists, reads or refuses.
+ *
+ * <p>People act for themselves where they may, and otherwise for the only person or role for whom
+ * they can. Expected failures are {@link AdminException}s. Not safe for concurrent use.
+ */
+public final class ApproverClient implements AutoCloseable {
+  private final ApproverCard card;
+  private final CardConnection connection;
+  private final Listener listener;
+
+  private ApproverClient(ApproverCard card, CardConnection connection, Listener listener) {
+    this.card = card;
+    this.connection = connection;
+    this.listener = listener;
+  }
+
+  /**
+   * Opens a card, and checks that the ring accepts it.
+   *
+   * @param card the name of the card's file, or a {@code pkcs11:} URI
+   * @param pin the caller erases it afterwards
+   * @param cache a directory for the verified records; keep it, so that no coordinator can present
+   *     an earlier state of the ring
+   * @param listener receives notes and warnings, and is asked no question
+   */
+  public static ApproverClient open(
+      String card, char[] pin, Path connectionFile, Path cache, Listener listener)
+      throws IOException, InterruptedException {
+    return translating(
+        () -> {
+          ConnectionFile file = ConnectionFile.read(connectionFile);
+          ApproverCard opened = Cards.locate(card).open("", pin);
+          try {
+            CardConnection connection = new CardConnection(file, cache, opened, listener::progress);
+            Approver unused = Approver.over(connection, opened);
+            return new ApproverClient(opened, connection, listener);
+          } catch (RuntimeException | InterruptedException e) {
+            opened.close();
+            throw e;
+          }
+        });
+  }
+
+  /** Returns the approver's name. */
+  public String name() {
+    return card.name();
+  }
+
+  /** Returns the card's public key. */
+  public PublicKey publicKey() {
+    return card.publicKey();
+  }
+
+  /**
+   * Returns the ids of the requests that await this approver, newest first. A request that is found
+   * to be misdescribed is left out, and reported to the listener.
+   */
+  public List<String> waiting() throws IOException, InterruptedException {
+    InboxListing listing =
+        translating(() -> InboxListing.fetch(current(), /* all= */ false, listener));
+    return listing.requests().stream().map(entry -> entry.summary().id()).toList();
+  }
+
+  /**
+   * Fetches and verifies a request that encloses its document.
+   *
+   * @param request its id, or a unique prefix
+   * @throws AdminException {@code INTEGRITY} if anything differs from what the requester signed,
+   *     {@code REFUSED} if this approver may not approve it, {@code LOCAL} if it encloses no
+   *     document
+   */
+  public ApprovalSheet read(String request) throws IOException, InterruptedException {
+    return verify(request, "");
+  }
+
+  /**
+   * As {@link #read(String)}, for any request, and requires that it is for the approver's own copy.
+   *
+   * @param ownCopy a file, or for a batch the directory that holds the files
+   */
+  public ApprovalSheet read(String request, Path ownCopy) throws IOException, InterruptedException {
+    return verify(request, ownCopy.toAbsolutePath().toString());
+  }
+
+  /**
+   * Signs an approval for each of the approver's devices, and helps to unlock their shares if the
+   * key is locked.
+   *
+   * @param sheet one that this client read
+   * @return {@code DONE} once the approval counts, though the request may need others; {@code
+   *     PENDING} if more delegates must sign first
+   */
+  public Outcome approve(ApprovalSheet sheet) throws IOException, InterruptedException {
+    if (!equals(sheet.reader)) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "another client read this sheet: read the request with the card of " + name());
+    }
+    return translating(
+        () -> outcome(sheet.approval.submit(PreparedApproval.UNTIL_REQUEST_ENDS, listener)));
+  }
+
+  /**
+   * Signs a refusal, which is final.
+   *
+   * @param reason at most 256 characters, which the requester sees
+   * @return {@code DONE} once the refusal counts; {@code PENDING} if more delegates must sign first
+   */
+  public Outcome refuse(String request, String reason) throws IOException, InterruptedException {
+    return translating(
+        () -> {
+          Approver person = current();
+          Approver.VerifiedRequest asked = person.toDecide(request, Optional.empty());
+          return outcome(Dissents.submit(person, asked, Dissent.REFUSE, reason, listener));
+        });
+  }
+
+  /** Closes the card, which erases its key from memory. */
+  @Override
+  public void close() {
+    card.close();
+  }
+
+  private ApprovalSheet verify(String request, String copy)
+      throws IOException, InterruptedException {
+    DocumentCheck document = new DocumentCheck(copy, /* full= */ true);
+    return translating(
+        () -> {
+          Approver person = current();
+          Approver.VerifiedRequest asked = person.toDecide(request, Optional.empty());
+          return new ApprovalSheet(
+              this, PreparedApproval.of(person, asked, document, Optional.empty()));
+        });
+  }
+
+  /**
+   * Returns the approver under the newest record. It shares this client's card, so it is not
+   * closed.
+   */
+  private Approver current() throws InterruptedException {
+    return Approver.over(connection, card);
+  }
+
+  private static Outcome outcome(Decision decision) {
+    return decision.isPending() ? Outcome.PENDING : Outcome.DONE;
+  }
+
+  @FunctionalInterface
+  private interface Call<T> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  private static <T> T translating(Call<T> call) throws IOException, InterruptedException {
+    try {
+      return call.run();
+    } catch (ApiException e) {
+      throw failure(e.refused() ? Reason.REFUSED : Reason.REMOTE, e);
+    } catch (ClientException e) {
+      throw failure(e.status() == 422 || e.status() == 403 ? Reason.REFUSED : Reason.REMOTE, e);
+    } catch (EvidenceException e) {
+      throw failure(Reason.INTEGRITY, e);
+    } catch (CardException | ConfigException e) {
+      throw failure(Reason.LOCAL, e);
+    }
+  }
+
+  private static AdminException failure(Reason reason, RuntimeException cause) {
+    AdminException failure = new AdminException(reason, String.valueOf(cause.getMessage()));
+    failure.initCause(cause);
+    return failure;
+  }
+}

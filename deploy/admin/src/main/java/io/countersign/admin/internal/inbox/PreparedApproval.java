@@ -1,0 +1,159 @@
+package io.countersign.admin.internal.inbox;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.agent.internal.delegation.DeskCalls.Matter;
+import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.review.internal.PolicyReview;
+import io.countersign.deploy.review.internal.Review;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An approval whose request, document and earlier approvals are verified, and which is not yet
+ * signed.
+ */
+public final class PreparedApproval {
+  /** The validity of an approval that lapses with its request. */
+  public static final Duration UNTIL_REQUEST_ENDS = Duration.ofSeconds(SigningRequest.LAST_SECOND);
+
+  private static final String CHAIN = "approval:chain";
+  private static final int MOST_TRIES = 5;
+
+  private final Approver person;
+  private final Sheet confirmed;
+  private final @Nullable Octets enclosed;
+
+  private PreparedApproval(Approver person, Sheet confirmed, @Nullable Octets enclosed) {
+    this.person = person;
+    this.confirmed = confirmed;
+    this.enclosed = enclosed;
+  }
+
+  /**
+   * Verifies all that the approval rests on.
+   *
+   * @param asked from {@link Approver#toDecide}
+   * @param digest the digest that the approver was told in place of a document
+   */
+  public static PreparedApproval of(
+      Approver person,
+      Approver.VerifiedRequest asked,
+      DocumentCheck document,
+      Optional<String> digest)
+      throws IOException, InterruptedException {
+    Optional<Octets> content =
+        digest.isPresent() ? Optional.empty() : document.required(person, asked);
+    Review review =
+        digest.isPresent()
+            ? SpokenDigest.confirm(digest.get(), asked.signed().request(), document.isGiven())
+            : document.review(person, asked, content);
+    Octets enclosed = asked.enclosesDocument() ? content.orElse(null) : null;
+    Sheet sheet =
+        Sheet.of(person, asked).following(predecessors(person, asked, enclosed)).showing(review);
+    return new PreparedApproval(person, sheet, enclosed);
+  }
+
+  public Sheet sheet() {
+    return confirmed;
+  }
+
+  /** Returns the verified document, if the request encloses it. */
+  public Optional<Octets> enclosed() {
+    return Optional.ofNullable(enclosed);
+  }
+
+  /** Fails if the request names a service policy that the sheet cannot show. */
+  public void requireShown() {
+    if (confirmed.review().orElseThrow().kind().equals(PolicyReview.UNSEEN)) {
+      throw new AdminException(
+          Reason.REFUSED,
+          "nothing is signed, because the new policy cannot be shown: ask the requester to upload"
+              + " it with 'countersign admin policy FILE'");
+    }
+  }
+
+  /** Signs and sends the approvals, again if somebody else extends a chain first. */
+  public Decision submit(Duration validFor, Listener listener) throws InterruptedException {
+    requireShown();
+    Sheet sheet = confirmed;
+    String id = sheet.summary().id();
+    for (int tries = 1; ; tries++) {
+      Approver.VerifiedRequest asked = sheet.asked();
+      Outcome outcome = sign(asked, validFor);
+      Decision.reportNotes(outcome, listener);
+      if (outcome.missing() > 0) {
+        return new Decision(sheet, outcome);
+      }
+      List<String> approvals = outcome.signed();
+      if (approvals.isEmpty()) {
+        listener.progress("your approval counts already; to change it, withdraw it first");
+        return new Decision(sheet, outcome);
+      }
+      try {
+        return new Decision(
+            sheet.about(asked.now(person.inbox().approveAll(id, approvals))), outcome);
+      } catch (ApiException e) {
+        if (tries == MOST_TRIES || !String.valueOf(e.getMessage()).startsWith(CHAIN)) {
+          throw e;
+        }
+      }
+      Approver.VerifiedRequest again = person.asked(id);
+      sheet = sheet.about(again).following(predecessors(person, again, enclosed));
+      listener.progress("the earlier approvals changed meanwhile, so your card signs again");
+      sheet.chainLines().forEach(listener::progress);
+    }
+  }
+
+  private static Map<String, List<String>> predecessors(
+      Approver person, Approver.VerifiedRequest asked, @Nullable Octets enclosed) {
+    try {
+      return person
+          .hand()
+          .predecessors(asked.signed().id(), asked.shown().request(), enclosed, asked.chains());
+    } catch (EvidenceException e) {
+      throw Approver.unsigned(e);
+    }
+  }
+
+  /**
+   * Has the card or the node sign, with the unlock offers as they are after the person's reading.
+   */
+  private Outcome sign(Approver.VerifiedRequest asked, Duration validFor)
+      throws InterruptedException {
+    Octets id = asked.signed().id();
+    String text = asked.shown().request();
+    Map<String, String> offers =
+        asked.offers().isEmpty() ? Map.of() : person.asked(id.hex()).offers();
+    try {
+      if (person.atNode().isPresent()) {
+        Octets content = enclosed == null ? Octets.EMPTY : enclosed;
+        Matter matter = new Matter(text, content, asked.chains(), offers, validFor.toSeconds(), "");
+        return person
+            .delegating()
+            .act(person.atNode().get(), Statement.APPROVE, asked.signed(), matter);
+      }
+      List<String> signed = new ArrayList<>();
+      List<String> notes = new ArrayList<>();
+      person
+          .hand()
+          .approveAll(id, text, enclosed, asked.chains(), validFor)
+          .forEach(approval -> signed.add(approval.jws().text()));
+      signed.addAll(person.hand().answers(id, text, enclosed, offers, notes::add));
+      return Outcome.done(List.of(), signed, notes);
+    } catch (EvidenceException e) {
+      throw Approver.unsigned(e);
+    }
+  }
+}
