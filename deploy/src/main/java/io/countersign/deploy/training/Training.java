@@ -1,5 +1,6 @@
 package io.countersign.deploy.training;
 
+import io.countersign.deploy.cli.SmallCommands;
 import io.countersign.deploy.cli.NodeLine;
 import io.countersign.deploy.cli.internal.spi.CommandProvider;
 import io.countersign.deploy.cli.internal.spi.CommandProviders;

@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.deploy.cli.internal.node.NodeRunner;
+import io.countersign.deploy.local.internal.NodeRunner;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.node;
 
+import io.countersign.deploy.local.internal.NodeRunner;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.member.ConfigureCommand;

@@ -1,7 +1,6 @@
-package io.countersign.deploy.training;
+package io.countersign.deploy.cli;
 
 import io.countersign.admin.internal.file.PublicKeyFile;
-import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.internal.sign.VerifyLine;
 import java.io.IOException;
 import java.nio.file.Files;

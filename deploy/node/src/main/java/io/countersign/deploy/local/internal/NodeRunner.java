@@ -1,6 +1,5 @@
-package io.countersign.deploy.cli.internal.node;
+package io.countersign.deploy.local.internal;
 
-import io.countersign.deploy.local.internal.BuildChoice;
 import io.countersign.deploy.node.NodeExit;
 import io.countersign.deploy.node.NodeMain;
 import io.countersign.protocol.engine.internal.NativeFolder;
