@@ -24,6 +24,13 @@
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-persistence-typed_2.13</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Nodes bring their own TLS engine. -->
+          <groupId>com.typesafe.akka</groupId>
+          <artifactId>akka-pki_2.13</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -34,6 +41,11 @@
           <groupId>org.lz4</groupId>
           <artifactId>lz4-java</artifactId>
         </exclusion>
+        <exclusion>
+          <!-- Journal events are Java records. -->
+          <groupId>com.fasterxml.jackson.module</groupId>
+          <artifactId>jackson-module-scala_2.13</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -43,6 +55,13 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Only annotations. -->
+          <groupId>org.checkerframework</groupId>
+          <artifactId>checker-qual</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
