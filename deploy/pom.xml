@@ -61,7 +61,7 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The libraries that bin/countersign puts on its class path. Ant copies them because the first build has to download it anyway. -->
+            <!-- A node's class path goes to lib, and what only commands need to tools. Ant copies them because the first build has to download it anyway. -->
             <id>libraries</id>
             <phase>package</phase>
             <goals>
@@ -69,12 +69,35 @@
             </goals>
             <configuration>
               <target>
-                <copy todir="${project.build.directory}/lib" flatten="true">
-                  <restrict>
-                    <path refid="maven.runtime.classpath"/>
-                    <name name="*.jar"/>
-                  </restrict>
-                </copy>
+                <restrict id="jars">
+                  <path refid="maven.runtime.classpath"/>
+                  <name name="*.jar"/>
+                </restrict>
+                <restrict id="tools">
+                  <resources refid="jars"/>
+                  <name regex="(^|/)(deploy-(cli|admin|lab)|picocli|commons-(compress|io|codec|lang3))-[^/]*$"/>
+                </restrict>
+                <difference id="lib">
+                  <resources refid="jars"/>
+                  <resources refid="tools"/>
+                </difference>
+                <!-- Jars that an earlier build left would be loaded and hashed too. -->
+                <macrodef name="fill">
+                  <attribute name="folder"/>
+                  <sequential>
+                    <copy todir="${project.build.directory}/@{folder}" flatten="true">
+                      <resources refid="@{folder}"/>
+                    </copy>
+                    <pathconvert property="@{folder}.names" refid="@{folder}" pathsep=",">
+                      <flattenmapper/>
+                    </pathconvert>
+                    <delete>
+                      <fileset dir="${project.build.directory}/@{folder}" excludes="${@{folder}.names}"/>
+                    </delete>
+                  </sequential>
+                </macrodef>
+                <fill folder="lib"/>
+                <fill folder="tools"/>
               </target>
             </configuration>
           </execution>

@@ -94,7 +94,7 @@ ring_java() {
   "$countersign" --version >/dev/null
   local path="" jar
   for jar in "$root"/deploy/target/deploy-*.jar "$root"/deploy/target/lib/*.jar; do
-    case $jar in *-tests.jar | *-sources.jar | */deploy-lab-*) ;; *) path="$path:$jar" ;; esac
+    case $jar in *-tests.jar | *-sources.jar) ;; *) path="$path:$jar" ;; esac
   done
   java -Xmx128m -XX:+UseSerialGC "-Dcountersign.archive=$root/deploy/target/countersign.jsa" -cp "${path#:}:$(test_classpath)" "$@"
 }

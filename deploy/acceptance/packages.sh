@@ -12,7 +12,7 @@ installed=$unpacked/bin/countersign
 lintian --fail-on error "$root/deploy/target/countersign.deb" >"$work/lintian" 2>&1 &
 lintian=$!
 
-for jar in "$unpacked"/lib/*.jar; do
+for jar in "$unpacked"/{lib,tools}/*.jar; do
   case $jar in *-SNAPSHOT.jar) continue ;; esac
   grep -qxF "$(basename "${jar/%-native.jar/.jar}")" "$unpacked/THIRD-PARTY.txt" || fail "no licence notice for $(basename "$jar")"
 done
@@ -23,7 +23,7 @@ for copy in "$unpacked" "$work/deb/usr/lib/countersign"; do
   described=$(jq -er '.metadata.component | "\(.name)-\(.version).jar"' "$bom") || fail "$copy has no bill of materials"
   jq -r '.components[] | ((.purl | capture("classifier=(?<name>[^&]+)") | "-" + .name) // "") as $classifier
     | "\(.hashes[]? | select(.alg == "SHA-256") | .content)  \(.name)-\(.version)\($classifier).jar"' "$bom" | sort >"$work/listed"
-  (cd "$copy/lib" && sha256sum -- *.jar) | grep -vF "  $described" | sort | diff "$work/listed" - || fail "$bom differs from lib"
+  (cd "$copy/lib" && sha256sum -- *.jar && cd ../tools && sha256sum -- *.jar) | grep -vF "  $described" | sort | diff "$work/listed" - || fail "$bom differs from lib and tools"
   jq -e '(.components[] | select(.name == "protobuf-java") | ."bom-ref") as $shaded
     | any(.dependencies[]; (.ref | contains("akka-protobuf")) and .dependsOn == [$shaded])' "$bom" >/dev/null || fail "$bom lacks Akka's protobuf-java"
 done

@@ -52,7 +52,7 @@ tarball() { compgen -G "$root/deploy/target/countersign-*.tar.gz" || fail "there
 
 # --- Commands
 
-# product_path [CHECKOUT]: the class path that its launcher uses.
+# product_path [CHECKOUT]: the class path that its launcher uses. Release 0.2.0 has the lab's jar in lib.
 product_path() {
   local target=${1:-$root}/deploy/target
   local main=("$target"/deploy-*[0-9T].jar)

@@ -33,6 +33,13 @@
       </includes>
     </fileSet>
     <fileSet>
+      <directory>${project.build.directory}/tools</directory>
+      <outputDirectory>tools</outputDirectory>
+      <includes>
+        <include>*.jar</include>
+      </includes>
+    </fileSet>
+    <fileSet>
       <directory>${project.build.directory}/dist</directory>
       <outputDirectory/>
       <includes>

@@ -28,7 +28,7 @@ fi
 jlink --add-modules java.se,jdk.crypto.ec,jdk.crypto.cryptoki,jdk.httpserver,jdk.unsupported,jdk.net,jdk.zipfs --strip-debug --no-man-pages --no-header-files --compress 2 --output "$root/opt/java"
 mkdir -p "$root/opt/countersign" "$root/node" "$root/tmp" "$root/etc"
 tar -xzf "$tarball" -C "$root/opt/countersign" --strip-components 1
-rm "$root"/opt/countersign/lib/deploy-lab-*.jar
+rm "$root"/opt/countersign/tools/deploy-lab-*.jar
 chmod 1777 "$root/tmp"
 printf 'root:x:0:0::/:/none\ncountersign:x:10001:10001::/node:/none\n' >"$root/etc/passwd"
 printf 'root:x:0:\ncountersign:x:10001:\n' >"$root/etc/group"

@@ -36,10 +36,10 @@ must cs ceremony verify "$kept/transcript"
 must cmp "$kept/ring.jws" "$rings/local/ring.jws"
 must openssl verify -CAfile "$kept/certificates/swa.pem" "$kept"/certificates/*.pem
 
-# A device runs without the lab's jar, and the lab's commands work all the same.
+# A device runs without the jars of the command line and the lab, and the lab's commands work all the same.
 tr '\0' '\n' <"/proc/$(pid_of amber)/cmdline" >arguments
 has arguments 'bcprov.*jar'
-lacks arguments deploy-lab
+for jar in deploy-lab deploy-cli- deploy-admin picocli; do lacks arguments $jar; done
 must ls -l "/proc/$(pid_of amber)/fd"
-lacks said deploy-lab
+for jar in deploy-lab deploy-cli- deploy-admin picocli; do lacks said $jar; done
 must cs drill simulate --seeds 1

@@ -1,6 +1,6 @@
 Libraries distributed with Countersign
 
-Each is an unmodified jar in lib/, under the licences named below. Notices that
+Each is an unmodified jar in lib/ or tools/, under the licences named below. Notices that
 its authors put into a jar are in that jar's META-INF folder, and its sources are
 at the address given. Bouncy Castle's licence is the class org.bouncycastle.LICENSE.
 

@@ -1,14 +1,25 @@
 package io.countersign.deploy;
 
-import io.countersign.deploy.cli.CountersignCommand;
-import io.countersign.deploy.cli.NodeLine;
-import io.countersign.deploy.cli.internal.sign.VerifyLine;
+import io.countersign.agent.CardException;
+import io.countersign.deploy.local.internal.NodeArguments;
+import io.countersign.deploy.local.internal.NodeRunner;
+import io.countersign.deploy.local.internal.Tools;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The entry point of the {@code countersign} command, and of every node process. */
 public final class Main {
   private static final String COMMON_POOL = "java.util.concurrent.ForkJoinPool.common.parallelism";
+  private static final int EXIT_LOCAL = 1;
+  private static final int EXIT_INTEGRITY = 6;
 
   private Main() {}
 
@@ -31,10 +42,35 @@ public final class Main {
   }
 
   private static int run(String[] arguments) {
-    if (NodeLine.is(arguments)) {
-      return NodeLine.run(arguments);
+    Optional<NodeArguments> node = NodeArguments.parse(arguments);
+    if (node.isPresent()) {
+      // Akka's threads would keep a process alive whose node failed to start.
+      Thread.currentThread()
+          .setUncaughtExceptionHandler((thread, fault) -> System.exit(report(fault)));
+      return NodeRunner.run(Path.of(node.get().conf()), node.get().parent());
     }
-    return VerifyLine.is(arguments) ? VerifyLine.run(arguments) : CountersignCommand.run(arguments);
+    try {
+      return Tools.open().commands().run(arguments);
+    } catch (IOException e) {
+      return report(e);
+    }
+  }
+
+  /** Prints a failure without the command line, and returns the exit code that it would give. */
+  @SuppressWarnings("SystemOut")
+  private static int report(Throwable failure) {
+    StringWriter text = new StringWriter().append("countersign: ");
+    if (failure instanceof IOException || failure instanceof UncheckedIOException) {
+      text.append("input or output failed: ").append(Causes.of(failure));
+    } else if (failure instanceof EvidenceException
+        || failure instanceof CardException
+        || failure instanceof IllegalArgumentException) {
+      text.append(Causes.of(failure));
+    } else {
+      failure.printStackTrace(new PrintWriter(text.append("internal error, please report it: ")));
+    }
+    System.err.println(text.toString().replaceAll("[\\p{C}\\p{Zl}\\p{Zp}&&[^\\n\\t]]", "?"));
+    return failure instanceof EvidenceException ? EXIT_INTEGRITY : EXIT_LOCAL;
   }
 
   /**

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLContext;
  * the command line. It reads no file of the user and decides nothing.
  */
 final class Preload implements Runnable {
-  /** Short commands that always open the records. */
+  /** Short commands that open the records, by their first word or first two words. */
   private static final Set<String> COMMANDS =
       Set.of(
           "sign",
@@ -24,6 +24,17 @@ final class Preload implements Runnable {
           "key",
           "token",
           "admin",
+          "member",
+          "device",
+          "request download",
+          "request cancel",
+          "request grant",
+          "ring history",
+          "ring diff",
+          "ring record",
+          "ring take",
+          "ring formats",
+          "ring renew",
           "inbox",
           "approve",
           "refuse");
@@ -34,12 +45,15 @@ final class Preload implements Runnable {
   static Thread startFor(List<String> arguments) {
     Thread thread = new Thread(new Preload(), "preload");
     thread.setDaemon(true);
-    if (!arguments.isEmpty()
-        && COMMANDS.contains(arguments.get(0))
-        && !arguments.contains("--help")) {
+    if ((isListed(arguments, 1) || isListed(arguments, 2)) && !arguments.contains("--help")) {
       thread.start();
     }
     return thread;
+  }
+
+  private static boolean isListed(List<String> arguments, int words) {
+    return arguments.size() >= words
+        && COMMANDS.contains(String.join(" ", arguments.subList(0, words)));
   }
 
   /** Loads the libraries in the order in which a command needs them. */

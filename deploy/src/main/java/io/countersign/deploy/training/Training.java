@@ -1,12 +1,12 @@
 package io.countersign.deploy.training;
 
-import io.countersign.deploy.cli.SmallCommands;
-import io.countersign.deploy.cli.NodeLine;
-import io.countersign.deploy.cli.internal.spi.CommandProvider;
-import io.countersign.deploy.cli.internal.spi.CommandProviders;
+import io.countersign.deploy.local.internal.NodeArguments;
+import io.countersign.deploy.local.internal.NodeRunner;
+import io.countersign.deploy.local.internal.Tools;
 import io.countersign.protocol.engine.FastPrimitives;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.jar.JarFile;
@@ -35,23 +35,34 @@ public final class Training {
    * Exits with 0 even if some classes fail to load: an incomplete archive is slower, but correct.
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
+    // Akka's threads would keep a failed run alive.
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (thread, fault) -> {
+              fault.printStackTrace(System.out);
+              System.exit(1);
+            });
     FastPrimitives.install();
+    Tools tools = Tools.open();
     int loaded = 0;
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       if (entry.endsWith(".jar")) {
-        loaded += loadListed(new File(entry));
+        loaded += loadListed(new File(entry), tools.loader());
       }
     }
+    for (Path jar : tools.jars()) {
+      loaded += loadListed(jar.toFile(), tools.loader());
+    }
     System.out.println(loaded + " classes loaded");
-    System.out.println(NodeLine.run(NODE));
-    SmallCommands.run();
-    CommandProviders.load().forEach(CommandProvider::warmUp);
+    NodeArguments node = NodeArguments.parse(NODE).orElseThrow();
+    System.out.println(NodeRunner.run(Path.of(node.conf()), node.parent()));
+    tools.commands().warmUp();
     SmallCluster.run();
     SmallJournal.run();
     System.exit(0);
   }
 
-  private static int loadListed(File jar) throws IOException {
+  private static int loadListed(File jar, ClassLoader loader) throws IOException {
     try (JarFile file = new JarFile(jar)) {
       return (int)
           file.stream()
@@ -59,15 +70,15 @@ public final class Training {
               .filter(
                   name -> PREFIXES.stream().anyMatch(name::startsWith) && name.endsWith(".class"))
               .filter(name -> !name.contains("package-info"))
-              .filter(Training::load)
+              .filter(name -> load(name, loader))
               .count();
     }
   }
 
-  private static boolean load(String file) {
+  private static boolean load(String file, ClassLoader loader) {
     String name = file.substring(0, file.length() - ".class".length()).replace('/', '.');
     try {
-      Class.forName(name, false, Training.class.getClassLoader());
+      Class.forName(name, false, loader);
       return true;
     } catch (ClassNotFoundException | LinkageError e) {
       System.out.println(String.format(Locale.ROOT, "not loaded: %s (%s)", name, e));

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.RandomAccessFile;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -36,13 +37,17 @@ public final class CommandServer {
     Locale.setDefault(Locale.ROOT);
     System.setOut(new PrintStream(OUT, true, UTF_8));
     System.setErr(new PrintStream(ERR, true, UTF_8));
+    Method command =
+        loader()
+            .loadClass("io.countersign.deploy.cli.CountersignCommand")
+            .getMethod("run", String[].class);
     // The pipe is held open for writing too, so that it does not end with each caller.
     try (RandomAccessFile open = new RandomAccessFile(pipe[0], "rw");
         BufferedReader calls =
             new BufferedReader(new InputStreamReader(new FileInputStream(open.getFD()), UTF_8))) {
       for (String line = calls.readLine(); line != null; line = calls.readLine()) {
         Path call = Path.of(line);
-        int exit = run(call);
+        int exit = run(command, call);
         try (RandomAccessFile done = new RandomAccessFile(call.resolve("done").toFile(), "rw")) {
           Files.writeString(call.resolve("exit"), Integer.toString(exit));
           done.write('\n');
@@ -51,19 +56,30 @@ public final class CommandServer {
     }
   }
 
-  private static int run(Path call) throws IOException, ReflectiveOperationException {
+  private static int run(Method command, Path call)
+      throws IOException, ReflectiveOperationException {
     setEnvironment(entries(call.resolve("environment")));
     try (OutputStream out = Files.newOutputStream(call.resolve("out"));
         OutputStream err = Files.newOutputStream(call.resolve("err"))) {
       OUT.to(out);
       ERR.to(err);
       try {
-        return CountersignCommand.run(entries(call.resolve("arguments")));
+        return (int) command.invoke(null, (Object) entries(call.resolve("arguments")));
       } finally {
         OUT.to(LOG);
         ERR.to(LOG);
         endHttpClients();
       }
+    }
+  }
+
+  /** Returns the loader of the command line. Releases up to 0.2.0 have it on the class path. */
+  private static ClassLoader loader() throws ReflectiveOperationException {
+    try {
+      Class<?> tools = Class.forName("io.countersign.deploy.local.internal.Tools");
+      return (ClassLoader) tools.getMethod("loader").invoke(tools.getMethod("open").invoke(null));
+    } catch (ClassNotFoundException e) {
+      return ClassLoader.getSystemClassLoader();
     }
   }
 

@@ -118,6 +118,32 @@ class PackagedLauncherTest {
     }
   }
 
+  @Test
+  void bothSpellingsOfACommandGetTheSameOptions() throws Exception {
+    assertThat(run("C", "ring ceremony run")).contains("preparing class data");
+    for (String pair :
+        List.of(
+            "ceremony verify=ring ceremony verify",
+            "join=ring join",
+            "console=serve console",
+            "pkcs11 serve=serve pkcs11",
+            "timestamp serve=serve timestamp",
+            "bench primes=lab bench primes",
+            "drill simulate=lab drill simulate",
+            "admin add-key=key add",
+            "combine=request combine",
+            "download=request download",
+            "restore=backup restore",
+            "fetch=release fetch",
+            "install=release install",
+            "admin history=ring history")) {
+      String[] spellings = pair.split("=", -1);
+      assertThat(run("C", spellings[1]))
+          .isEqualTo(
+              run("C", spellings[0]).replace("Main " + spellings[0], "Main " + spellings[1]));
+    }
+  }
+
   private String run(String locale, String command) throws Exception {
     List<String> words = new ArrayList<>(List.of("sh", home + "/bin/countersign"));
     words.addAll(List.of(command.split(" ", -1)));

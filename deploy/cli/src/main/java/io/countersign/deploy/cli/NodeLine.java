@@ -1,14 +1,13 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.deploy.local.internal.NodeRunner;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.deploy.local.internal.NodeRunner;
 import java.nio.file.Path;
 import java.util.List;
 
 /**
  * Fast-path parser for {@code node run --conf FILE [--parent PID]}, the command line with which
- * supervisors start nodes. Loading picocli would cost each node a fifth of a second. All other
- * command lines go to {@link CountersignCommand}.
+ * supervisors start nodes. It spares a program that embeds the command line from loading picocli.
  */
 public final class NodeLine {
   private static final List<String> RUN = List.of("node", "run", "--conf");

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli;
 
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.sign.VerifyLine;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.util.List;
 
-/** Runs the commands that need no ring, because a lambda is archived only if it has been used. */
+/** The commands that need no ring, which the training for class-data sharing runs. */
 final class SmallCommands {
   /** The key protects nothing, and a short one is made quickly. */
   private static final int KEY_BITS = 512;
@@ -19,14 +20,18 @@ final class SmallCommands {
   private SmallCommands() {}
 
   static void run() {
-    System.out.println(CountersignCommand.run("--help"));
-    System.out.println(CountersignCommand.run("--version"));
-    System.out.println(CountersignCommand.run("sign", "--help"));
+    report(CountersignCommand.run("--help"));
+    report(CountersignCommand.run("--version"));
+    report(CountersignCommand.run("sign", "--help"));
     try {
       runOnFiles(Files.createTempDirectory("countersign-training"));
     } catch (IOException | GeneralSecurityException e) {
-      System.out.println("no command was run on files: " + e);
+      Console.print("no command was run on files: " + e);
     }
+  }
+
+  private static void report(int exit) {
+    Console.print("exit code " + exit);
   }
 
   private static void runOnFiles(Path folder) throws IOException, GeneralSecurityException {
@@ -42,11 +47,11 @@ final class SmallCommands {
       Files.createFile(file);
       Files.write(signature, signer.sign());
       Files.writeString(key, PublicKeyFile.pem("PUBLIC KEY", pair.getPublic().getEncoded()));
-      System.out.println(
+      report(
           VerifyLine.run(
               "verify", file.toString(), signature.toString(), "--public-key", key.toString()));
       // The folder holds no ring, so this ends after the options are checked.
-      System.out.println(CountersignCommand.run("sign", file.toString(), "--home=" + folder));
+      report(CountersignCommand.run("sign", file.toString(), "--home=" + folder));
     } finally {
       for (Path made : List.of(file, signature, key, folder)) {
         Files.deleteIfExists(made);

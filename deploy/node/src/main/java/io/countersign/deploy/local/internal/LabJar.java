@@ -12,7 +12,8 @@ public final class LabJar {
   /** Returns the Java options that a child process needs to run the given command line. */
   public static List<String> optionsFor(List<String> arguments) {
     String jar = System.getProperty(PROPERTY, "");
-    boolean needed = !arguments.isEmpty() && List.of("bench", "drill").contains(arguments.get(0));
+    boolean needed =
+        !arguments.isEmpty() && List.of("lab", "bench", "drill").contains(arguments.get(0));
     return needed && !jar.isEmpty() ? List.of("-D" + PROPERTY + "=" + jar) : List.of();
   }
 }

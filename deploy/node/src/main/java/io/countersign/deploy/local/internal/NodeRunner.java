@@ -8,7 +8,7 @@ import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Runs one node in this process. It does not load picocli. */
+/** The start of one node in this process. */
 public final class NodeRunner {
   private static final int PARENT_GONE = 75;
 

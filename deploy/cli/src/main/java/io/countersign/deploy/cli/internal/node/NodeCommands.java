@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.node;
 
-import io.countersign.deploy.local.internal.NodeRunner;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.member.ConfigureCommand;
@@ -19,6 +18,7 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RenewedTls;
+import io.countersign.deploy.local.internal.NodeRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
