@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.ceremony.AdministratorCard;
+import io.countersign.admin.internal.ceremony.Ceremonies;
 import io.countersign.admin.internal.change.CeremonyFailure;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.DealingProcess;
@@ -106,7 +108,8 @@ public final class CeremonyCommands {
     Endpoint at = Endpoint.parse(listen);
     Optional<Fault> fault;
     try (AdministratorCard administrator =
-            AdministratorCard.unlock(plan, folder, card, nonInteractive, clock.instant());
+            AdministratorCard.unlock(
+                plan, folder, new NamedCard(card, nonInteractive), clock.instant());
         TableRun run =
             TableRun.begin(
                 plan,
@@ -148,7 +151,7 @@ public final class CeremonyCommands {
       description = "Show a ceremony's progress and whom it is waiting for.",
       mixinStandardHelpOptions = true)
   int status(@Mixin RingOptions options) throws IOException {
-    CeremonyFolder folder = begun(options);
+    CeremonyFolder folder = Ceremonies.begun(options.home(), options.ring());
     TranscriptCheck.Report report =
         TranscriptFile.read(folder.transcript(), /* whole= */ false).check();
     if (options.json()) {
@@ -179,7 +182,7 @@ public final class CeremonyCommands {
               description = "The reason, which is sent to all parties and kept in the transcript.")
           String reason)
       throws IOException, InterruptedException {
-    CeremonyFolder folder = begun(options);
+    CeremonyFolder folder = Ceremonies.begun(options.home(), options.ring());
     boolean ended = TableRun.abort(options.home(), folder, reason, Console::say, Clock.systemUTC());
     Console.say(
         ended
@@ -188,16 +191,6 @@ public final class CeremonyCommands {
                 + " start the relay again with 'countersign ceremony table', which then notifies"
                 + " all parties");
     return ExitCode.DONE.code();
-  }
-
-  private static CeremonyFolder begun(RingOptions options) throws IOException {
-    CeremonyFolder folder = CeremonyFolder.of(options.home(), options.ring());
-    if (folder.known().isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "no ceremony of ring " + options.ring() + " is under way in " + options.home());
-    }
-    return folder;
   }
 
   @Command(
@@ -223,7 +216,7 @@ public final class CeremonyCommands {
     }
     StdinWatcher.haltAtEnd(input);
     SecretProcess.protect().forEach(warning -> Console.say("warning: " + warning));
-    CeremonyFolder folder = begun(options);
+    CeremonyFolder folder = Ceremonies.begun(options.home(), options.ring());
     Console.bytes(
         DealingProcess.run(
             folder.known().orElseThrow(),

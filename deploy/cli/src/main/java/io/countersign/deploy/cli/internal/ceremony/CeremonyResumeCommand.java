@@ -1,9 +1,6 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
-import io.countersign.admin.internal.change.CeremonyFailure;
-import io.countersign.deploy.ceremony.CeremonyFolder;
-import io.countersign.deploy.ceremony.LocalCeremony;
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.internal.ceremony.Ceremonies;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
@@ -14,7 +11,6 @@ import io.countersign.protocol.ceremony.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,33 +42,10 @@ final class CeremonyResumeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Path home = place.home();
-    CeremonyFolder folder = CeremonyFolder.of(home, ring);
-    Plan plan =
-        folder
-            .known()
-            .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCode.LOCAL,
-                        "no ceremony of ring " + ring + " is under way in " + home));
-    if (!folder.hasSeats()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "this machine has only that ceremony's relay, or no keys exist yet: repeat the"
-              + " command that started the ceremony");
-    }
-    try (AdministratorCard administrator =
-            AdministratorCard.unlock(
-                plan,
-                CeremonyFolder.of(home, plan.ring()),
-                card,
-                roster.isNonInteractive(),
-                Instant.now());
-        LocalCeremony ceremony =
-            new LocalCeremony(home, plan, roster.person(), Console::say, Clock.systemUTC())) {
-      administrator.signer().ifPresent(ceremony::administeredBy);
-      CeremonyFailure.requireNone(ceremony.run(/* apart= */ false));
-    }
+    Ceremonies ceremonies = new Ceremonies(home, Clock.systemUTC(), Console::say);
+    Plan plan = ceremonies.interrupted(ring);
+    ceremonies.run(
+        plan, new NamedCard(card, roster.isNonInteractive()), roster::person, /* apart= */ false);
     CeremonyResult.report(home, plan, place.json());
     return ExitCode.DONE.code();
   }

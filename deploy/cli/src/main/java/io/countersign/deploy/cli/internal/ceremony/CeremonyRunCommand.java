@@ -1,22 +1,15 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
-import io.countersign.admin.internal.change.CeremonyFailure;
-import io.countersign.deploy.ceremony.BroughtKeys;
-import io.countersign.deploy.ceremony.CeremonyFolder;
-import io.countersign.deploy.ceremony.ExistingKey;
-import io.countersign.deploy.ceremony.LocalCeremony;
-import io.countersign.deploy.ceremony.PlanFile;
+import io.countersign.admin.internal.ceremony.Ceremonies;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -61,27 +54,10 @@ final class CeremonyRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Clock clock = Clock.systemUTC();
     Path home = place.home();
-    Plan plan = PlanFile.read(file, home, clock);
-    ExistingKey.require(plan);
-    if (made.isPresent() && !RingFolder.of(home, plan.ring()).exists()) {
-      CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
-      folder.begin(plan);
-      new BroughtKeys(made.get()).give(folder, plan, plan.seats());
-    }
-    try (AdministratorCard administrator =
-            AdministratorCard.unlock(
-                plan,
-                CeremonyFolder.of(home, plan.ring()),
-                card,
-                roster.isNonInteractive(),
-                Instant.now());
-        LocalCeremony ceremony =
-            new LocalCeremony(home, plan, roster.person(), Console::say, clock)) {
-      administrator.signer().ifPresent(ceremony::administeredBy);
-      CeremonyFailure.requireNone(ceremony.run(apart));
-    }
+    Ceremonies ceremonies = new Ceremonies(home, Clock.systemUTC(), Console::say);
+    Plan plan = ceremonies.prepare(file, made);
+    ceremonies.run(plan, new NamedCard(card, roster.isNonInteractive()), roster::person, apart);
     CeremonyResult.report(home, plan, place.json());
     return ExitCode.DONE.code();
   }

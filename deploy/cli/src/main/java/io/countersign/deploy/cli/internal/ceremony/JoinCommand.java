@@ -1,15 +1,13 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.ceremony.LocalSeats;
 import io.countersign.admin.internal.change.CeremonyFailure;
-import io.countersign.deploy.ceremony.BroughtKeys;
 import io.countersign.deploy.ceremony.CeremonyFolder;
-import io.countersign.deploy.ceremony.DealingProcess;
 import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.Person;
 import io.countersign.deploy.ceremony.PlanFetch;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.RoomScript;
-import io.countersign.deploy.ceremony.SeatProcess;
 import io.countersign.deploy.ceremony.TypedAnswer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -25,13 +23,11 @@ import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.engine.FastPrimitives;
-import io.countersign.protocol.evidence.Role;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -71,7 +67,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class JoinCommand implements Callable<Integer> {
   /** How long to wait for the table's plan. */
-  private static final Duration PATIENCE = Duration.ofMinutes(30);
+  private static final Duration PLAN_TIMEOUT = Duration.ofMinutes(30);
 
   /** The heap of the process that joins as the service user, in MiB. */
   private static final int HEAP = 256;
@@ -154,10 +150,10 @@ public final class JoinCommand implements Callable<Integer> {
                 hash.orElseThrow(),
                 packaged ? system.home() : place.home(),
                 Endpoint.parse(table),
-                PATIENCE,
+                PLAN_TIMEOUT,
                 Console::say);
-    List<Plan.Seat> seats = names.stream().map(name -> seat(plan, name)).toList();
-    Path home = packaged && belongsToService(plan, seats) ? system.home() : place.home();
+    LocalSeats seats = LocalSeats.named(plan, names);
+    Path home = packaged && seats.belongsToService(place.home()) ? system.home() : place.home();
     if (SystemPlace.forHome(home).isPresent()) {
       Optional<List<String>> asService =
           system.asUser(caller, System.getenv(), JavaCommand.brief(HEAP, arguments(home)));
@@ -171,14 +167,6 @@ public final class JoinCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  /** Returns true unless a party is a requester, or the caller's own home has this ring already. */
-  private boolean belongsToService(Plan plan, List<Plan.Seat> seats) {
-    RingFolder own = RingFolder.of(place.home(), plan.ring());
-    return seats.stream().noneMatch(seat -> seat.kind() == Role.REQUESTER)
-        && Files.notExists(own.nodes())
-        && Files.notExists(own.ceremony());
-  }
-
   /** Returns this command's arguments, with the home directory among them. */
   private List<String> arguments(Path home) {
     CommandLine.ParseResult parsed = spec.commandLine().getParseResult();
@@ -189,56 +177,35 @@ public final class JoinCommand implements Callable<Integer> {
     return arguments;
   }
 
-  private void join(Plan plan, List<Plan.Seat> seats, Path home)
+  private void join(Plan plan, LocalSeats seats, Path home)
       throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     if (names.contains(plan.lead()) && !untilInputEnds) {
       ExistingKey.require(plan);
     }
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
-    if (folder.known().isEmpty()) {
-      AdministratorCard.requireInTime(plan, clock.instant());
-    }
+    seats.requireInTime(home, clock);
     if (hash.isPresent()) {
       RoomScript.summary(plan).forEach(Console::say);
     }
-    List<String> nodes =
-        plan.addsKeys()
-            ? List.of()
-            : seats.stream()
-                .filter(seat -> seat.kind() != Role.REQUESTER)
-                .map(Plan.Seat::name)
-                .toList();
     Optional<SystemPlace> system = SystemPlace.forHome(home);
-    if (system.isPresent()) {
-      for (String node : nodes) {
-        system.get().requireFree(plan.ring(), node);
-      }
-    }
-    folder.begin(plan);
-    if (made.isPresent()) {
-      new BroughtKeys(made.get()).give(folder, plan, seats);
-    }
-    Optional<Fault> fault;
-    try (SeatProcess process =
-        new SeatProcess(
-            plan,
-            folder,
-            untilInputEnds ? program() : roster.person(),
-            new DealingProcess(home, plan.ring()),
-            Console::say,
-            clock)) {
-      fault = process.run(seats, Endpoint.parse(table));
-    }
+    Optional<Fault> fault =
+        seats.run(
+            home,
+            made,
+            table,
+            untilInputEnds ? JoinCommand::program : roster::person,
+            clock,
+            Console::say);
     if (untilInputEnds) {
       return; // The parent process knows the outcome and cleans up.
     }
     if (fault.isEmpty()) {
-      for (String node : nodes) {
+      for (String node : seats.nodes()) {
         Console.say("Start it: " + startCommand(system, folder.ring(), plan.ring(), node));
       }
     }
-    folder.leave(seats);
+    folder.leave(seats.seats());
     CeremonyFailure.requireNone(fault);
   }
 
@@ -252,18 +219,6 @@ public final class JoinCommand implements Callable<Integer> {
     }
     system.get().expose(ring, node);
     return "sudo systemctl enable --now countersign@" + node;
-  }
-
-  private static Plan.Seat seat(Plan plan, String name) {
-    return plan.seat(name)
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.LOCAL,
-                    "the plan has no party '"
-                        + name
-                        + "'; it has "
-                        + plan.seats().stream().map(Plan.Seat::name).toList()));
   }
 
   private static Person program() {

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.node;
 
+import io.countersign.admin.internal.node.RollbackAcceptance;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -7,20 +8,11 @@ import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
-import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.local.NodeProcess;
-import io.countersign.deploy.node.LogOwners;
-import io.countersign.protocol.log.FileLogStore;
-import io.countersign.protocol.log.LogDamaged;
-import io.countersign.protocol.log.LogInUse;
-import io.countersign.protocol.log.LogOwner;
-import io.countersign.protocol.log.Rollback;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -76,7 +68,9 @@ final class AcceptRollbackCommand implements Callable<Integer> {
           ExitCode.LOCAL, "--reason must have 1 to " + MAX_REASON + " characters");
     }
     NodeConfig config = NodeConfigReader.read(conf == null ? options.node(name).config() : conf);
-    boolean accepted = accept(config);
+    boolean accepted =
+        RollbackAcceptance.accept(
+            config, reason, Clock.systemUTC(), confirmation.listener(options.isNonInteractive()));
     if (accepted && conf == null) {
       new NodeProcess(options.node(name)).release();
     }
@@ -89,31 +83,5 @@ final class AcceptRollbackCommand implements Callable<Integer> {
       Console.say(config.node() + ": " + result);
     }
     return ExitCode.DONE.code();
-  }
-
-  private boolean accept(NodeConfig config) throws IOException {
-    Clock clock = Clock.systemUTC();
-    try (NodeKeys keys = NodeKeys.open(config, clock)) {
-      LogOwner owner = LogOwners.of(config.node(), keys.identity());
-      Optional<Rollback> pending = Rollback.pending(FileLogStore.open(config.log()), owner, clock);
-      if (pending.isEmpty()) {
-        return false;
-      }
-      confirmation.require(
-          List.of(
-              pending.get().cause(config.node()) + ".",
-              "The node has forgotten what it did in the lost entries, and may answer a request"
-                  + " from that time differently. Make sure that no other copy of it runs."),
-          options.isNonInteractive());
-      String user = System.getProperty("user.name");
-      return Rollback.accept(FileLogStore.open(config.log()), owner, clock, user, reason)
-          .isPresent();
-    } catch (LogInUse e) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          config.node() + " is running, so it has not halted: see countersign status");
-    } catch (LogDamaged e) {
-      throw new CommandFailure(ExitCode.INTEGRITY, String.valueOf(e.getMessage()));
-    }
   }
 }

@@ -1,23 +1,16 @@
 package io.countersign.deploy.cli.internal.software;
 
-import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.install.Unpacker;
 import io.countersign.admin.internal.software.RunningBuilds;
-import io.countersign.admin.internal.software.SoftwareChange;
+import io.countersign.admin.internal.software.SoftwareApproval;
 import io.countersign.admin.internal.software.Tarball;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.guard.SoftwareHash;
-import io.countersign.protocol.evidence.AccessPolicy;
-import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Software;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,29 +80,20 @@ public final class SoftwareCommand implements Callable<Integer> {
     require(
         keep.stream().allMatch(RunningBuilds::isWhole),
         "--keep needs the 64 hex digits that 'countersign node software' prints");
-    Software.Build build = tarball == null ? null : Tarball.read(tarball);
-    if (build != null && show) {
-      return print(build, describe(build));
+    if (tarball != null && show) {
+      Software.Build shown = Tarball.read(tarball);
+      return print(shown, describe(shown));
     }
-    if (build != null && tarball != null && Files.isRegularFile(tarball)) {
-      // People are not asked for a build that 'node update' would refuse to unpack.
-      Unpacker.check(tarball, "tarball", Unpacker.Limits.forPackage(build.size()));
-    }
+    Software.Build build = tarball == null ? null : SoftwareApproval.readProposal(tarball);
     try (RingUpdater updater = change.open(options)) {
       Software now = updater.ring().software();
       RunningBuilds running =
           RunningBuilds.survey(updater.session(), updater.folder(), coordinator -> true);
       if (build != null) {
-        return options.report(propose(updater, build, running));
+        return options.report(SoftwareApproval.propose(updater, build, running, keep, allowOlder));
       }
       if (finish) {
-        Software next = SoftwareChange.finish(now, running, force);
-        return options.report(
-            apply(
-                updater,
-                next,
-                running,
-                "only version " + next.builds().get(0).version() + " is allowed"));
+        return options.report(SoftwareApproval.finish(updater, running, force));
       }
       List<String> lines =
           new ArrayList<>(
@@ -119,52 +103,6 @@ public final class SoftwareCommand implements Callable<Integer> {
       lines.addAll(running.lines(now));
       return print(running.json(now), lines);
     }
-  }
-
-  private ChangeResult propose(RingUpdater updater, Software.Build build, RunningBuilds reported)
-      throws IOException, InterruptedException {
-    Software now = updater.ring().software();
-    if (!allowOlder) {
-      now.current().ifPresent(current -> SoftwareChange.requireNotOlder(build, current.version()));
-    }
-    SoftwareChange.requireReadable(build, updater.ring());
-    updater.requireVersion(AccessPolicy.RECORD_VERSION, "it names a build");
-    List<String> known = new ArrayList<>(keep);
-    known.add(build.hash());
-    known.add(SoftwareHash.ofThisProcess().hex());
-    RunningBuilds running = reported.completed(known);
-    return apply(
-        updater,
-        SoftwareChange.begin(now, build, running, keep),
-        running,
-        "version %s is approved; run 'countersign node update' on each machine, then 'countersign admin software --finish'"
-            .formatted(build.version()));
-  }
-
-  private static ChangeResult apply(
-      RingUpdater updater, Software next, RunningBuilds running, String done)
-      throws IOException, InterruptedException {
-    SoftwareChange.requireSigners(updater.ring(), next, running);
-    List<String> atRisk =
-        running.where(next::excludes).stream()
-            .filter(
-                node ->
-                    updater
-                        .ring()
-                        .party(node)
-                        .filter(
-                            party -> party.role() == Role.DEVICE || party.role() == Role.SERVICE)
-                        .isPresent())
-            .toList();
-    List<String> warnings =
-        atRisk.isEmpty()
-            ? List.of()
-            : List.of(
-                "WARNING: not known to run an allowed build, without which they do not arm: "
-                    + String.join(", ", atRisk));
-    updater.report("software", running.json(next));
-    return updater.apply(
-        ring -> RingChange.of(ring).policy(policy -> policy.with(next)), warnings, done);
   }
 
   private static List<String> describe(Software.Build build) {

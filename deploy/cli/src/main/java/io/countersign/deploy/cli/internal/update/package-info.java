@@ -1,15 +1,4 @@
-/**
- * {@code node update}, which moves this machine's nodes to the build that the record names.
- *
- * <ul>
- *   <li>{@code UpdateCommand} has the options, and says beforehand what a restart costs.
- *   <li>{@code BuildSource} and {@code LinkOptions} get the tarball; {@code BuildStore} checks and
- *       unpacks it.
- *   <li>{@code Rollout} restarts one node, and returns it to the former build if that fails.
- *   <li>{@code RingView} judges whether the ring can spare a node, and whether it is back.
- *   <li>{@code Turns} keeps machines from stopping nodes at the same moment.
- * </ul>
- */
+/** The command {@code node update} and its options. */
 @NullMarked
 package io.countersign.deploy.cli.internal.update;
 

@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.update;
+package io.countersign.admin.internal.update;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

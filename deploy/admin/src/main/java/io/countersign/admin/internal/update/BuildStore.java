@@ -1,10 +1,9 @@
-package io.countersign.deploy.cli.internal.update;
+package io.countersign.admin.internal.update;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.install.Unpacker;
-import io.countersign.admin.internal.update.BuildSource;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.internal.BuildChoice;
 import io.countersign.deploy.local.internal.PipedProcess;
@@ -72,9 +71,10 @@ record BuildStore(Path path) {
   }
 
   /** Has a build write its class data, unless it has done so. Nodes also start without it. */
-  void prepare(String hash) throws IOException, InterruptedException {
+  void prepare(String hash, Listener listener) throws IOException, InterruptedException {
     List<String> command = List.of(directory(hash).resolve(LAUNCHER).toString(), "--prepare");
-    PipedProcess.run(command, InputStream.nullInputStream(), Console::say, Console::say);
+    PipedProcess.run(
+        command, InputStream.nullInputStream(), listener::progress, listener::progress);
   }
 
   /** Deletes every build but these. */
@@ -118,9 +118,9 @@ record BuildStore(Path path) {
     }
   }
 
-  private static CommandFailure mismatch(String why) {
-    return new CommandFailure(
-        ExitCode.INTEGRITY,
+  private static AdminException mismatch(String why) {
+    return new AdminException(
+        Reason.INTEGRITY,
         "this is not the tarball that the record names: "
             + why
             + ". Nothing was changed; use the file that was given to 'countersign admin software'");

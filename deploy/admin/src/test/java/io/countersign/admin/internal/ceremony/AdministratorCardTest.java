@@ -1,15 +1,15 @@
-package io.countersign.deploy.cli.internal.ceremony;
+package io.countersign.admin.internal.ceremony;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.ceremony.CeremonyFolder;
-import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.config.RingFileReader;
 import io.countersign.protocol.ceremony.Plan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +33,7 @@ class AdministratorCardTest {
     assertThatThrownBy(
             () ->
                 AdministratorCard.unlock(
-                    plan, CeremonyFolder.of(home, plan.ring()), new CardOptions(), true, START))
+                    plan, CeremonyFolder.of(home, plan.ring()), Optional::empty, START))
         .hasMessageContaining("administrator ada signs with a card");
   }
 }

@@ -1,13 +1,11 @@
-package io.countersign.deploy.cli.internal.update;
+package io.countersign.admin.internal.update;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.admin.internal.update.LocalNode;
-import io.countersign.admin.internal.update.RingView;
-import io.countersign.admin.internal.update.Turns;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.client.internal.Deadline;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.time.internal.Durations;
@@ -20,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Restarts a node on a new build once the ring can spare it, and undoes that if it fails. */
+/** The restart of a node on a new build once the ring can spare it, undone if it fails. */
 final class Rollout {
   private static final Duration POLL = Duration.ofMillis(400);
 
@@ -30,20 +28,21 @@ final class Rollout {
   /** A healthy node may end once or twice while it rejoins the cluster. */
   private static final int MOST_STARTS = 3;
 
-  /**
-   * @param spare the longest wait until the ring can spare a node
-   * @param start the longest wait until a restarted node is back
-   * @param force true to restart a node that the ring cannot spare
-   */
-  record Limits(Duration spare, Duration start, boolean force) {}
-
   private final Session session;
   private final Turns turns;
-  private final Limits limits;
+  private final UpdateLimits limits;
   private final String hash;
   private final Path build;
+  private final Listener listener;
 
-  Rollout(Session session, Turns turns, Limits limits, String hash, Path build) {
+  Rollout(
+      Session session,
+      Turns turns,
+      UpdateLimits limits,
+      String hash,
+      Path build,
+      Listener listener) {
+    this.listener = listener;
     this.session = session;
     this.turns = turns;
     this.limits = limits;
@@ -54,7 +53,7 @@ final class Rollout {
   /**
    * Moves a node to the build, or continues an interrupted move.
    *
-   * @throws CommandFailure if the ring cannot spare the node, or the node does not come up
+   * @throws AdminException if the ring cannot spare the node, or the node does not come up
    */
   void move(LocalNode node) throws IOException, InterruptedException {
     boolean armed = true;
@@ -62,7 +61,7 @@ final class Rollout {
     boolean begun = node.choice().isOnTrial() && node.choice().chosen().equals(hash);
     if (!begun || (node.process().isPresent() && !node.runs(build))) {
       armed = awaitTurn(node).map(view -> view.isArmed(node.party())).orElse(true);
-      Console.say(node.name() + ": restarting on the new build");
+      listener.progress(node.name() + ": restarting on the new build");
       node.choice().begin(hash);
       node.stop();
       logged = node.logBytes();
@@ -72,7 +71,8 @@ final class Rollout {
       node.choice().keep();
       return;
     }
-    Console.say("%s: %s; returning to the former build".formatted(node.name(), failure.get()));
+    listener.progress(
+        "%s: %s; returning to the former build".formatted(node.name(), failure.get()));
     node.choice().undo();
     if (node.process().isEmpty() || node.runs(build)) {
       node.stop();
@@ -81,8 +81,8 @@ final class Rollout {
         awaitBack(node, false, armed, -1)
             .map(why -> "It is NOT BACK on the former build either: " + why)
             .orElse("It runs the former build again");
-    throw new CommandFailure(
-        ExitCode.REMOTE,
+    throw new AdminException(
+        Reason.REMOTE,
         ("%s did not come up on the new build: %s. %s. No further node was restarted; see the logs"
                 + " in %s, or journalctl -u countersign@%s")
             .formatted(node.name(), failure.get(), now, node.folder().run(), node.name()));
@@ -90,13 +90,13 @@ final class Rollout {
 
   /** Waits until the node may be stopped, and returns the view that allowed it, if any. */
   private Optional<RingView> awaitTurn(LocalNode node) throws IOException, InterruptedException {
-    long start = System.nanoTime();
+    Deadline spare = Deadline.after(limits.spare());
     String said = "";
     while (true) {
-      long asked = System.nanoTime();
+      Deadline turn = Deadline.after(Duration.ofSeconds(Turns.OPEN_SECONDS));
       Optional<RingView> view = look(node);
       // An answer that took long may be from a turn that has ended.
-      boolean fresh = !hasPassed(asked, Duration.ofSeconds(Turns.OPEN_SECONDS));
+      boolean fresh = !turn.hasPassed();
       Optional<String> need =
           view.isEmpty()
               ? Optional.of("no coordinator serves")
@@ -107,19 +107,19 @@ final class Rollout {
       }
       String why = mayStop ? "it is not this machine's turn" : need.orElseThrow();
       if (mayStop) {
-        start = System.nanoTime(); // Waiting for a turn does not count.
-      } else if (hasPassed(start, limits.spare())) {
-        throw new CommandFailure(
-            ExitCode.CANNOT_SUCCEED,
+        spare = Deadline.after(limits.spare()); // Waiting for a turn does not count.
+      } else if (spare.hasPassed()) {
+        throw new AdminException(
+            Reason.CANNOT_SUCCEED,
             ("the ring cannot spare %s: %s. Bring the other nodes up and run this again, or"
                     + " interrupt signing with --force")
                 .formatted(node.name(), why));
       }
       if (!why.equals(said)) {
-        Console.say(node.name() + ": waiting, because " + why);
+        listener.progress(node.name() + ": waiting, because " + why);
         said = why;
       }
-      Thread.sleep(POLL.toMillis());
+      Deadline.never().pause(POLL); // The wait for a turn has no limit.
     }
   }
 
@@ -131,17 +131,16 @@ final class Rollout {
    */
   private Optional<String> awaitBack(LocalNode node, boolean onNew, boolean armed, long logged)
       throws IOException, InterruptedException {
-    long start = System.nanoTime();
-    long since = start;
     // A source that runs but is not heard would, in the end, make its devices erase their shares.
     Duration proof =
         onNew && !limits.force()
             ? RingView.silenceShowsAfter(session.ring(), node.party())
             : Duration.ZERO;
+    Deadline back = Deadline.after(limits.start().plus(proof));
+    Deadline steady = Deadline.never();
     Set<ProcessHandle> seen = new HashSet<>();
     Optional<String> why = Optional.of("no supervisor or systemd unit has started it");
-    do {
-      Thread.sleep(POLL.toMillis());
+    while (back.pause(POLL)) {
       Optional<ProcessHandle> process = node.process();
       if (process.isEmpty()) {
         why = seen.isEmpty() ? why : Optional.of("its process ended");
@@ -149,8 +148,8 @@ final class Rollout {
           return Optional.of("its process ended " + seen.size() + " times");
         }
       } else if (seen.add(process.get())) {
-        since = System.nanoTime();
-      } else if (hasPassed(since, STEADY.plus(proof))) {
+        steady = Deadline.after(STEADY.plus(proof));
+      } else if (steady.hasPassed()) {
         if (LocalNode.runs(process.get(), build) == onNew) {
           why = whyNotBack(node, armed, logged);
           if (why.isEmpty() && process.get().isAlive()) {
@@ -162,7 +161,7 @@ final class Rollout {
           return Optional.of("its supervisor or launcher started another build");
         }
       }
-    } while (!hasPassed(start, limits.start().plus(proof)));
+    }
     return Optional.of(
         why.orElse("its process ended") + " after " + Durations.text(limits.start()));
   }
@@ -205,9 +204,5 @@ final class Rollout {
       }
       return Optional.empty();
     }
-  }
-
-  private static boolean hasPassed(long startNanos, Duration time) {
-    return System.nanoTime() - startNanos >= time.toNanos();
   }
 }

@@ -1,9 +1,7 @@
-package io.countersign.deploy.cli.internal.software;
+package io.countersign.admin.internal.software;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.admin.internal.software.RunningBuilds;
-import io.countersign.admin.internal.software.SoftwareChange;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.testing.TestRing;

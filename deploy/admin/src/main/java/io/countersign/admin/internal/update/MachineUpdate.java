@@ -1,0 +1,212 @@
+package io.countersign.admin.internal.update;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.ProcessLock;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.BuildChoice;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Software;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The move of this machine's nodes to the build that the record names. */
+public final class MachineUpdate {
+  /** A device goes first: the ring can spare it, and its return shows that the build arms. */
+  private static final List<Role> ORDER =
+      List.of(
+          Role.DEVICE,
+          Role.MESSAGE_SERVER,
+          Role.AGENTS,
+          Role.COORDINATOR,
+          Role.SERVICE,
+          Role.SATELLITE,
+          Role.HEARTBEAT);
+
+  /**
+   * The build that the nodes now have.
+   *
+   * @param nodes each node's result: {@code restarted}, {@code unchanged} or {@code not-running}
+   */
+  public record Result(Software.Build build, Map<String, String> nodes) {}
+
+  private final Supplier<Optional<BuildSource>> source;
+  private final UpdateLimits limits;
+  private final Listener listener;
+
+  /**
+   * @param source asked for the tarball only if the build is not on this machine yet
+   */
+  public MachineUpdate(
+      Supplier<Optional<BuildSource>> source, UpdateLimits limits, Listener listener) {
+    this.source = source;
+    this.limits = limits;
+    this.listener = listener;
+  }
+
+  /** Updates the nodes of the ring with this name, or continues an interrupted update. */
+  @SuppressWarnings("try") // The lock is only held.
+  public Result run(RingFolder folder, String ring) throws IOException, InterruptedException {
+    requireUsable(folder, ring);
+    BuildStore store = new BuildStore(PrivateFiles.folder(BuildChoice.store(folder.path())));
+    try (ProcessLock lock =
+            ProcessLock.tryAcquire(store.path().resolve("lock"))
+                .orElseThrow(() -> local("another 'node update' is running here: wait for it"));
+        Session session = Session.current(folder, listener)) {
+      Software.Build build =
+          session
+              .ring()
+              .software()
+              .current()
+              .orElseThrow(
+                  () -> local("the record names no build: run 'countersign admin software' first"));
+      return new Result(build, update(session, nodes(folder, session.ring()), store, build));
+    }
+  }
+
+  private static void requireUsable(RingFolder folder, String ring) throws IOException {
+    if (folder.nodeNames().isEmpty()) {
+      throw local("this machine has no node of ring " + ring);
+    }
+    // Files of another user would be unreadable to the nodes.
+    String owner = Files.getOwner(folder.nodes()).getName();
+    if (!owner.equals(System.getProperty("user.name"))
+        && !Files.getOwner(Path.of("/proc/self")).getName().equals(owner)) {
+      throw local("the nodes belong to %s: run this with 'sudo -u %1$s'".formatted(owner));
+    }
+    if (!folder.hasRequester()) {
+      throw local(
+          "only a requester can ask whether the ring can spare a node, and %s is missing: add one"
+                  .formatted(folder.clientConfig())
+              + " for this machine with 'countersign node new' and 'countersign admin add-requester', without --key");
+    }
+  }
+
+  private static List<LocalNode> nodes(RingFolder folder, Ring ring) {
+    return folder.nodeNames().stream()
+        .filter(name -> !ring.revokes(name))
+        .flatMap(name -> ring.party(name).stream())
+        .sorted(Comparator.comparing(party -> ORDER.indexOf(party.role())))
+        .map(party -> new LocalNode(party, folder.node(party.name())))
+        .toList();
+  }
+
+  private Map<String, String> update(
+      Session session, List<LocalNode> nodes, BuildStore store, Software.Build build)
+      throws IOException, InterruptedException {
+    Path directory = store.directory(build.hash());
+    Map<String, String> results = new LinkedHashMap<>();
+    List<LocalNode> restarts = new ArrayList<>();
+    for (LocalNode node : nodes) {
+      if (node.choice().ring().software().build(build.hash()).isEmpty()) {
+        throw local(
+            "%s lacks record %d, which names the build: start it, or copy the record to it"
+                .formatted(node.name(), session.ring().sequence()));
+      }
+      boolean running = node.process().isPresent();
+      if (node.choice().isOnTrial() || (running && !node.runs(directory))) {
+        restarts.add(node);
+      }
+      results.put(node.name(), running ? "unchanged" : "not-running");
+    }
+    // A node that an interrupted update left on trial may be down, so it goes first.
+    restarts.sort(Comparator.comparing(node -> !node.choice().isOnTrial()));
+    if (!restarts.isEmpty() && !listener.confirm(consequences(session.ring(), restarts))) {
+      throw local(RingUpdater.NOT_CONFIRMED);
+    }
+    unpack(store, build);
+    Rollout rollout =
+        new Rollout(
+            session, turns(session.ring(), nodes), limits, build.hash(), directory, listener);
+    for (LocalNode node : restarts) {
+      rollout.move(node);
+      results.put(node.name(), "restarted");
+      listener.progress(node.name() + ": is back");
+    }
+    for (LocalNode node : nodes) {
+      if (!node.choice().chosen().equals(build.hash())) {
+        node.choice().begin(build.hash());
+        node.choice().keep();
+        listener.progress(
+            node.name() + ": is not running, and gets the new build at its next start");
+      }
+    }
+    Set<String> named = new HashSet<>();
+    session.ring().software().builds().forEach(one -> named.add(one.hash()));
+    named.add(build.hash());
+    store.retain(named);
+    return results;
+  }
+
+  private void unpack(BuildStore store, Software.Build build)
+      throws IOException, InterruptedException {
+    if (!store.has(build.hash())) {
+      String missing = "version %s is not on this machine: give its tarball with --from";
+      store.add(build, source.get().orElseThrow(() -> local(missing.formatted(build.version()))));
+      listener.progress(
+          "unpacked version " + build.version() + " in " + store.directory(build.hash()));
+    }
+    store.prepare(build.hash(), listener);
+  }
+
+  private static Turns turns(Ring ring, List<LocalNode> nodes) {
+    return new Turns(
+        ORDER.stream().flatMap(role -> ring.inForce(role).stream()).map(Ring.Party::name).toList(),
+        nodes.stream().map(LocalNode::name).toList());
+  }
+
+  /** Returns what the restarts cost, and refuses those that no wait could make safe. */
+  private List<String> consequences(Ring ring, List<LocalNode> restarts) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "restarts, one at a time: "
+            + String.join(", ", restarts.stream().map(LocalNode::name).toList()));
+    for (LocalNode node : restarts) {
+      for (String key : RingView.neverSpare(ring, node.party())) {
+        String line = "key %s needs all its devices, so it cannot sign while %s restarts";
+        if (!limits.force()) {
+          throw new AdminException(
+              Reason.CANNOT_SUCCEED,
+              line.formatted(key, node.name()) + ": accept that with --force");
+        }
+        lines.add(line.formatted(key, node.name()));
+      }
+      if (node.party().role() == Role.SERVICE) {
+        lines.add(node.name() + " comes back SEALED: have its custodians ready to unseal it");
+      }
+      if (node.party().role() == Role.COORDINATOR && ring.inForce(Role.COORDINATOR).size() == 1) {
+        lines.add(node.name() + " is the only coordinator: clients wait while it restarts");
+      }
+      ring.keysOf(node.name()).stream()
+          .filter(key -> !key.deleted())
+          .map(Ring.KeySet::name)
+          .filter(key -> ring.policy().custody().unlock(key).equals(Custody.Storage.ARMING))
+          .forEach(
+              key ->
+                  lines.add(
+                      "%s comes back with key %s LOCKED, and counts as down until 'countersign unlock'"
+                          .formatted(node.name(), key)));
+    }
+    return lines;
+  }
+
+  private static AdminException local(String message) {
+    return new AdminException(Reason.LOCAL, message);
+  }
+}
