@@ -6,6 +6,7 @@ import io.countersign.deploy.local.internal.Tools;
 import io.countersign.protocol.engine.FastPrimitives;
 import java.io.File;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -59,7 +60,12 @@ public final class Training {
     tools.commands().warmUp();
     SmallCluster.run();
     SmallJournal.run();
-    System.exit(0);
+    try {
+      System.exit(0);
+    } finally {
+      // The classes of a collected loader would not be archived.
+      Reference.reachabilityFence(tools);
+    }
   }
 
   private static int loadListed(File jar, ClassLoader loader) throws IOException {
