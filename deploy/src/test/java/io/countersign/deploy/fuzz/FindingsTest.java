@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.backup.BackupParts;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.agent.internal.delegation.DeskParts;
 import io.countersign.agent.internal.delegation.RoleParts;
@@ -14,7 +15,6 @@ import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
-import io.countersign.deploy.cli.internal.backup.BackupParts;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.guard.MarkParts;
 import io.countersign.deploy.keyfile.RsaKeyFile;

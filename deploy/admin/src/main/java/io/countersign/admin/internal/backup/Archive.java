@@ -18,17 +18,16 @@ import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /** The content of a backup: a ZIP stream of files and directories, without links or modes. */
-public final class Archive {
+final class Archive {
   private Archive() {}
 
   /** A receiver of entries. The name of a directory ends with a slash. */
-  public interface Visitor {
+  interface Visitor {
     void entry(String name, InputStream content) throws IOException;
   }
 
   /** Packs a party's content, and shows the same bytes to the check. */
-  public static void pack(OutputStream out, PartyContent source, ShareCheck check)
-      throws IOException {
+  static void pack(OutputStream out, PartyContent source, ShareCheck check) throws IOException {
     try (ZipOutputStream zip = new ZipOutputStream(out)) {
       zip.setLevel(Deflater.BEST_SPEED);
       source.visit(
@@ -44,7 +43,7 @@ public final class Archive {
    *
    * @throws EvidenceException if a name could lead out of the party's directory
    */
-  public static void read(InputStream in, Visitor visitor) throws IOException {
+  static void read(InputStream in, Visitor visitor) throws IOException {
     ZipInputStream zip = new ZipInputStream(in);
     for (ZipEntry entry = next(zip); entry != null; entry = next(zip)) {
       String name = entry.getName();
@@ -64,7 +63,7 @@ public final class Archive {
   }
 
   /** Returns a visitor that creates private, synced files in a new directory. */
-  public static Visitor into(Path directory) {
+  static Visitor into(Path directory) {
     return (name, content) -> {
       Path target = directory.resolve(name);
       if (name.endsWith("/")) {

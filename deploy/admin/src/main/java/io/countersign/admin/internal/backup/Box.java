@@ -19,12 +19,12 @@ import javax.crypto.KeyAgreement;
  * Public-key encryption of a few bytes to a P-256 key that may be on a card: ephemeral ECDH,
  * HKDF-SHA256 and AES-256-GCM. A box is the ephemeral public key followed by the ciphertext.
  */
-public final class Box {
+final class Box {
   private static final int SPKI_BYTES = 91;
 
   private Box() {}
 
-  public static KeyPair freshKey() {
+  static KeyPair freshKey() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));
@@ -35,7 +35,7 @@ public final class Box {
   }
 
   /** Returns the agreement operation of a key pair in memory. */
-  public static ApproverCard.Agreement agreement(KeyPair pair) {
+  static ApproverCard.Agreement agreement(KeyPair pair) {
     return new ApproverCard.Agreement() {
       @Override
       public ECPublicKey publicKey() {
@@ -61,7 +61,7 @@ public final class Box {
    *
    * @throws IllegalArgumentException unless it is a point on P-256
    */
-  public static ECPublicKey publicKey(byte[] spki) {
+  static ECPublicKey publicKey(byte[] spki) {
     try {
       return (ECPublicKey)
           KeyFactory.getInstance("EC")
@@ -72,7 +72,7 @@ public final class Box {
   }
 
   /** Encrypts to a public key. Both that key and the result are in hex. */
-  public static String seal(String recipient, byte[] context, byte[] plain) {
+  static String seal(String recipient, byte[] context, byte[] plain) {
     ECPublicKey to = publicKey(HexFormat.of().parseHex(recipient));
     KeyPair fresh = freshKey();
     byte[] ephemeral = fresh.getPublic().getEncoded();
@@ -82,7 +82,7 @@ public final class Box {
   }
 
   /** Returns the content, or empty if the box is damaged or for another key or context. */
-  public static Optional<byte[]> open(ApproverCard.Agreement key, byte[] context, String sealed) {
+  static Optional<byte[]> open(ApproverCard.Agreement key, byte[] context, String sealed) {
     try {
       byte[] box = HexFormat.of().parseHex(sealed);
       byte[] ephemeral = Arrays.copyOf(box, SPKI_BYTES);

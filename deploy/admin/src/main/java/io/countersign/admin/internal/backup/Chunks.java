@@ -25,17 +25,17 @@ import org.bouncycastle.crypto.params.HKDFParameters;
  * construction). The last chunk is the first that is shorter than {@link #PLAIN_BYTES}. A secret
  * encrypts one stream.
  */
-public final class Chunks {
-  public static final int KEY_BYTES = 32;
-  public static final int PLAIN_BYTES = 64 * 1024;
+final class Chunks {
+  static final int KEY_BYTES = 32;
+  static final int PLAIN_BYTES = 64 * 1024;
   private static final int TAG_BYTES = 16;
   private static final int NONCE_BYTES = 12;
-  public static final int SEALED_BYTES = PLAIN_BYTES + TAG_BYTES;
+  static final int SEALED_BYTES = PLAIN_BYTES + TAG_BYTES;
 
   private final SecretKeySpec key;
 
   /** Derives the key with HKDF-SHA256. The caller wipes the secret. */
-  public Chunks(byte[] secret, byte[] context) {
+  Chunks(byte[] secret, byte[] context) {
     HKDFBytesGenerator hkdf = new HKDFBytesGenerator(SHA256Digest.newInstance());
     hkdf.init(new HKDFParameters(secret, new byte[0], context));
     byte[] derived = new byte[KEY_BYTES];
@@ -69,7 +69,7 @@ public final class Chunks {
   }
 
   /** Returns a stream that writes a frame for each chunk. Closing it leaves {@code out} open. */
-  public OutputStream encrypting(DataOutputStream out) {
+  OutputStream encrypting(DataOutputStream out) {
     return new OutputStream() {
       private final ByteBuffer pending = ByteBuffer.allocate(PLAIN_BYTES);
       private long number;
@@ -104,7 +104,7 @@ public final class Chunks {
   }
 
   /** Returns the stream that {@link #encrypting} wrote. It yields only authentic bytes. */
-  public InputStream decrypting(DataInputStream in) {
+  InputStream decrypting(DataInputStream in) {
     return new InputStream() {
       private ByteArrayInputStream current = new ByteArrayInputStream(new byte[0]);
       private long number;

@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /** The parts of a backup file: each is a 32-bit big-endian length and that many bytes. */
-public final class Frames {
+final class Frames {
   private Frames() {}
 
-  public static void write(DataOutputStream out, byte[] bytes) throws IOException {
+  static void write(DataOutputStream out, byte[] bytes) throws IOException {
     out.writeInt(bytes.length);
     out.write(bytes);
   }
@@ -20,7 +20,7 @@ public final class Frames {
    *
    * @throws java.io.EOFException if the file is cut short
    */
-  public static byte[] read(DataInputStream in, int maxBytes) throws IOException {
+  static byte[] read(DataInputStream in, int maxBytes) throws IOException {
     int length = in.readInt();
     if (length < 0 || length > maxBytes) {
       throw new EvidenceException("backup", "a part has an impossible length");
@@ -30,7 +30,7 @@ public final class Frames {
     return bytes;
   }
 
-  public static String text(DataInputStream in, int maxChars) throws IOException {
+  static String text(DataInputStream in, int maxChars) throws IOException {
     return new String(read(in, maxChars), StandardCharsets.US_ASCII);
   }
 }

@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The directories of the nodes and requesters of a ring on this machine. */
-public final class Parties {
+final class Parties {
   private Parties() {}
 
   /** Returns the directories of all nodes and requesters. */
-  public static List<Path> all(RingFolder folder) throws IOException {
+  static List<Path> all(RingFolder folder) throws IOException {
     List<Path> all = new ArrayList<>(requesters(folder));
     folder.nodeNames().forEach(name -> all.add(folder.node(name).path()));
     return all;
@@ -38,7 +38,7 @@ public final class Parties {
   }
 
   /** Returns the directory that a party has, or would get. */
-  public static Path place(RingFolder folder, Ring.Party party) {
+  static Path place(RingFolder folder, Ring.Party party) {
     if (party.role() != Role.REQUESTER) {
       return folder.node(party.name()).path();
     }
@@ -56,11 +56,11 @@ public final class Parties {
     }
   }
 
-  public static Path config(Path directory, Ring.Party party) {
+  static Path config(Path directory, Ring.Party party) {
     return directory.resolve(party.role() == Role.REQUESTER ? "client.conf" : "node.conf");
   }
 
-  public static boolean isHere(RingFolder folder, Ring.Party party) {
+  static boolean isHere(RingFolder folder, Ring.Party party) {
     return Files.exists(config(place(folder, party), party));
   }
 
@@ -69,7 +69,7 @@ public final class Parties {
    *
    * @throws AdminException if it is unknown, revoked or a satellite
    */
-  public static Ring.Party require(Ring ring, String name) {
+  static Ring.Party require(Ring ring, String name) {
     Ring.Party party =
         ring.party(name)
             .orElseThrow(

@@ -41,8 +41,8 @@ import java.util.regex.Pattern;
  * treated like an interrupted write. They are read in the reverse of the order in which a node
  * writes them, so the audit log covers everything else.
  */
-public final class PartyContent {
-  public static final String RECORD = "ring.jws";
+final class PartyContent {
+  static final String RECORD = "ring.jws";
   static final String PASSPHRASE = "keys/shares.passphrase";
   static final String SHARES = "shares";
   private static final String LOG = "log";
@@ -83,11 +83,11 @@ public final class PartyContent {
     add("tls.passphrase-file", "keys/tls.passphrase", party.tls().passphraseFile());
   }
 
-  public static PartyContent of(Path conf, ClientConfig client) throws IOException {
+  static PartyContent of(Path conf, ClientConfig client) throws IOException {
     return new PartyContent(conf, client.sources());
   }
 
-  public static PartyContent of(Path conf, NodeConfig node) throws IOException {
+  static PartyContent of(Path conf, NodeConfig node) throws IOException {
     PartyContent content = new PartyContent(conf, NodeKeys.Sources.of(node));
     content.add("agreement", "keys/agreement.pem", node.agreement());
     content.add(LOG, LOG, node.log());

@@ -14,11 +14,11 @@ import java.util.Optional;
  *
  * @param previous the hash of the record that the restore's record follows
  */
-public record RefreshChoice(Path directory, Octets previous, List<Ticket> tickets) {
+record RefreshChoice(Path directory, Octets previous, List<Ticket> tickets) {
   private static final String FILE = "restore.refresh";
 
   /** Returns the keys that were chosen for the same tickets and record, if any. */
-  public Optional<List<String>> read() throws IOException {
+  Optional<List<String>> read() throws IOException {
     Path file = directory.resolve(FILE);
     List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
     return lines.indexOf(header()) == 0
@@ -26,7 +26,7 @@ public record RefreshChoice(Path directory, Octets previous, List<Ticket> ticket
         : Optional.empty();
   }
 
-  public void write(List<String> keys) throws IOException {
+  void write(List<String> keys) throws IOException {
     PrivateFiles.folder(directory);
     PrivateFiles.replace(directory.resolve(FILE), header() + "\n" + String.join("\n", keys));
   }

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Proves in memory that a device's content has the shares that the record lists. */
-public final class ShareCheck implements Archive.Visitor {
+final class ShareCheck implements Archive.Visitor {
   private static final int MAX_BYTES = 16 * 1024;
   private static final int MAX_LOCK_BYTES = 64 << 20;
   private static final int ID_DIGITS = 8;
@@ -74,7 +74,7 @@ public final class ShareCheck implements Archive.Visitor {
   }
 
   /** Refuses a lock other than the one that the record lists, by which the copy is judged later. */
-  public void requireLocks(Custody.Copy copy, List<Ring.KeySet> keys) {
+  void requireLocks(Custody.Copy copy, List<Ring.KeySet> keys) {
     for (Ring.KeySet key : keys) {
       String file = locks.get(PartyContent.SHARES + "/" + key.name() + LOCK);
       if (file == null) {
@@ -112,7 +112,7 @@ public final class ShareCheck implements Archive.Visitor {
    * @return one line for each key
    * @throws AdminException if a share is missing, damaged or wrong
    */
-  public List<String> require(String device, List<Ring.KeySet> keys) {
+  List<String> require(String device, List<Ring.KeySet> keys) {
     List<String> lines = new ArrayList<>();
     List<VaultKey> vaults = new ArrayList<>();
     try (Passphrase secret = Passphrase.of(passphrase)) {

@@ -1,6 +1,9 @@
 package io.countersign.deploy.cli.internal.backup;
 
-import io.countersign.admin.internal.backup.Parties;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.backup.BackupPlan;
+import io.countersign.admin.internal.backup.Backups;
+import io.countersign.admin.internal.backup.Copies;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
@@ -9,28 +12,14 @@ import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
-import io.countersign.deploy.config.internal.EnrolmentFile;
-import io.countersign.protocol.evidence.AccessPolicy;
-import io.countersign.protocol.evidence.Custody;
-import io.countersign.protocol.evidence.Enrolment;
-import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,7 +39,7 @@ import picocli.CommandLine.Parameters;
 public final class BackupCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ChangeOptions change = new ChangeOptions();
-  @Mixin private Sealer.Output output = new Sealer.Output();
+  @Mixin private OutputDirectory output = new OutputDirectory();
   @Mixin private Words words = new Words();
 
   @Parameters(paramLabel = "NAME", description = "A device, another node, or a requester.")
@@ -86,152 +75,16 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (names.isEmpty() != all) {
-      throw mistake("name the parties to back up, or give --all");
+      throw new CommandFailure(ExitCode.LOCAL, "name the parties to back up, or give --all");
     }
-    if (standby.isPresent() && (all || !custodians.isEmpty())) {
-      throw mistake(
-          "--standby goes with neither --all nor --custodians: name the party that it stands by for");
-    }
-    if (need.isPresent() && custodians.isEmpty()) {
-      throw mistake("--need goes with --custodians");
-    }
-    Sealer sealer = new Sealer(options.existing(), output);
-    try (RingUpdater updater = change.open(options)) {
-      List<Custody.Copy> copies = copies(updater.ring());
-      updater.requireVersion(AccessPolicy.RECORD_VERSION, "it lists backups");
-      updater.whenActive(() -> seal(updater, sealer, copies));
-      return options.report(
-          updater.apply(
-              ring -> {
-                RingChange listed = RingChange.of(ring);
-                copies.forEach(copy -> listed.custody(custody -> custody.with(copy)));
-                return listed;
-              },
-              copies.stream()
-                  .map(Custody.Copy::party)
-                  .distinct()
-                  .collect(Collectors.joining(", ", "it lists copies of ", ""))));
-    }
-  }
-
-  private List<Custody.Copy> copies(Ring ring) throws IOException {
-    List<Ring.Party> parties =
-        all
-            ? ring.parties().stream()
-                .filter(party -> !party.revoked() && party.role() != Role.SATELLITE)
-                .toList()
-            : names.stream().distinct().map(name -> Parties.require(ring, name)).toList();
+    BackupPlan plan = new BackupPlan(names, custodians, need, standby);
     BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());
-    if (standby.isPresent()) {
-      List<Custody.Custodian> one = List.of(enrolled(ring, standby.get(), answers));
-      return parties.stream()
-          .map(party -> CopyEntries.draft(ring, party, Custody.Copy.STANDBY, 1, one))
-          .toList();
-    }
-    if (custodians.isEmpty()) {
-      return parties.stream().flatMap(party -> renewed(ring, party)).toList();
-    }
-    int needed = need.orElse(custodians.size() / 2 + 1);
-    if (needed < 2 || needed > custodians.size()) {
-      throw mistake(
-          "a backup needs at least 2 custodians to open it, and at most all %d: correct --need or --custodians"
-              .formatted(custodians.size()));
-    }
-    List<Custody.Custodian> chosen = new ArrayList<>();
-    for (String custodian : custodians) {
-      chosen.add(custodian(ring, custodian.strip(), answers));
-    }
-    if (chosen.stream().map(Custody.Custodian::agreement).distinct().count() < chosen.size()) {
-      throw mistake("--custodians names one card twice");
-    }
-    return parties.stream()
-        .map(party -> CopyEntries.draft(ring, party, Custody.Copy.BACKUP, needed, chosen))
-        .toList();
-  }
-
-  /**
-   * Repeats a party's last backup and last standby. A person of the ring gets their present card.
-   */
-  private static Stream<Custody.Copy> renewed(Ring ring, Ring.Party party) {
-    Map<String, Custody.Copy> last = new LinkedHashMap<>();
-    ring.policy().custody().copiesOf(party.name()).forEach(copy -> last.put(copy.kind(), copy));
-    if (last.isEmpty()) {
-      throw mistake(party.name() + " has no copy to renew: give --custodians or --standby");
-    }
-    return last.values().stream()
-        .map(
-            copy ->
-                CopyEntries.draft(
-                    ring,
-                    party,
-                    copy.kind(),
-                    copy.need(),
-                    copy.custodians().stream()
-                        .map(was -> person(ring, was.name()).orElse(was))
-                        .toList()));
-  }
-
-  private Custody.Custodian custodian(Ring ring, String given, BufferedReader answers)
-      throws IOException {
-    Optional<Custody.Custodian> person = person(ring, given);
-    if (person.isPresent()) {
-      return person.get();
-    }
-    if (Name.isValid(given) && !Files.exists(Path.of(given))) {
-      throw mistake(
-          "'%s' is neither a person of the ring nor a file: name one of %s, or an enrolment file of 'countersign card new'"
-              .formatted(
-                  given, ring.policy().people().stream().map(AccessPolicy.Person::name).toList()));
-    }
-    return enrolled(ring, Path.of(given), answers);
-  }
-
-  private static Optional<Custody.Custodian> person(Ring ring, String name) {
-    Optional<AccessPolicy.Person> person = ring.policy().person(name);
-    if (person.isPresent() && ring.agent(name).filter(ring::revokes).isPresent()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          name + " is revoked, and cannot be a custodian: give other --custodians");
-    }
-    return person.map(
-        one -> new Custody.Custodian(name, Enrolment.verified(one.enrolment()).agreementKey()));
-  }
-
-  /** Reads an enrolment file, and has it confirmed unless the record knows its card. */
-  private Custody.Custodian enrolled(Ring ring, Path path, BufferedReader answers)
-      throws IOException {
-    EnrolmentFile file = EnrolmentFile.read(path);
-    Custody.Custodian custodian =
-        new Custody.Custodian(file.name(), file.enrolment().agreementKey());
-    if (!accept
-        && ring.policy().custody().copies().stream()
-            .noneMatch(copy -> copy.custodians().contains(custodian))) {
-      words.require(file.name(), file.words(), answers);
-    }
-    return custodian;
-  }
-
-  private static void seal(RingUpdater updater, Sealer sealer, List<Custody.Copy> copies)
-      throws IOException, InterruptedException {
-    List<Sealer.Sealed> sealed = new ArrayList<>();
-    List<String> elsewhere = new ArrayList<>();
-    for (Custody.Copy copy : copies) {
-      Ring.Party party = updater.ring().party(copy.party()).orElseThrow();
-      if (Parties.isHere(updater.folder(), party)) {
-        sealer.bringRecords(party, updater.session().keys().records(), updater.ring().sequence());
-        sealed.add(sealer.seal(party, copy.id()));
-      } else {
-        elsewhere.add(copy.party());
-        Console.say(
-            "no backup of %s exists yet; on its machine, run: countersign backup seal %s --ring %s --copy %s"
-                .formatted(copy.party(), copy.party(), updater.ring().name(), copy.id()));
-      }
-    }
-    Sealer.sayFingerprint(sealed);
-    Copies.nextRefresh(updater.ring(), copies.stream().map(Custody.Copy::party).toList())
-        .ifPresent(Console::say);
-    updater.report("sealed", sealed);
-    updater.report("elsewhere", elsewhere);
+    BackupPlan.WordsCheck check =
+        accept ? BackupPlan.WordsCheck.NONE : (maker, read) -> words.require(maker, read, answers);
+    Listener listener = change.confirmation().listener(options.isNonInteractive());
+    return options.report(
+        Backups.take(options.existing(), change.settings(), listener, plan, output.path(), check)
+            .change());
   }
 
   @Command(
@@ -240,10 +93,7 @@ public final class BackupCommand implements Callable<Integer> {
       mixinStandardHelpOptions = true)
   int list(@Mixin RingOptions where) throws IOException, InterruptedException {
     try (Session session = Session.current(where.existing(), Console::say)) {
-      List<CopyState> views = new ArrayList<>();
-      for (CopyState copy : CopyState.all(session.ring())) {
-        views.add(ServiceStore.judge(where.existing(), copy));
-      }
+      List<CopyState> views = Backups.list(where.existing(), session.ring());
       if (where.json()) {
         Console.json(views);
       } else if (views.isEmpty()) {
@@ -270,18 +120,7 @@ public final class BackupCommand implements Callable<Integer> {
           List<String> ids)
       throws IOException, InterruptedException {
     try (RingUpdater updater = asked.open(where)) {
-      return where.report(
-          updater.apply(
-              ring -> {
-                RingChange fewer = RingChange.of(ring);
-                ids.forEach(id -> fewer.custody(custody -> custody.withoutCopy(id)));
-                return fewer;
-              },
-              "it lists no copy " + String.join(", ", ids)));
+      return where.report(Backups.forget(updater, ids));
     }
-  }
-
-  private static CommandFailure mistake(String message) {
-    return new CommandFailure(ExitCode.LOCAL, message);
   }
 }

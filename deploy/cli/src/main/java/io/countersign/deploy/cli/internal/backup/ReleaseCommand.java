@@ -1,9 +1,10 @@
 package io.countersign.deploy.cli.internal.backup;
 
-import io.countersign.admin.internal.backup.BackupHeader;
+import io.countersign.admin.internal.backup.CustodianCards;
+import io.countersign.admin.internal.backup.Release;
+import io.countersign.admin.internal.backup.Restore;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.agent.ApproverCard;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -47,22 +48,7 @@ final class ReleaseCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Release.Request request = Release.Request.read(file);
-    List<BackupHeader> headers = request.headers();
-    if (headers.isEmpty()) {
-      throw new CommandFailure(ExitCode.INTEGRITY, file + " names no backup: get the file again");
-    }
-    for (BackupHeader header : headers) {
-      Console.say("This opens " + header.describe() + ".");
-      KnownRing.local(options.home(), header)
-          .ifPresentOrElse(
-              ring ->
-                  Copies.requireReleasable(ring, header)
-                      .ifPresent(why -> Console.say("Warning: " + why + ". Ask why it is needed.")),
-              () ->
-                  Console.say(
-                      "This machine has no records of that ring, so it cannot tell whether the copy is stale or its party revoked."));
-    }
+    Release.Request request = Restore.reviewRequest(options.home(), file, Console::say);
     words.require(
         "the person who restores",
         request.words(),
@@ -76,7 +62,7 @@ final class ReleaseCommand implements Callable<Integer> {
                   OutputFile.Existing.KEEP,
                   inputs)
               .apartFromJson(options.json());
-      List<byte[]> pieces = Custodians.open(unlocked, headers);
+      List<byte[]> pieces = CustodianCards.open(unlocked, request.headers());
       answer.write(Octets.of(Json.write(request.answer(pieces))), Release.startsWith("pieces"));
       Console.say("send " + answer + " to the person who restores");
       if (options.json()) {

@@ -1,16 +1,16 @@
 package io.countersign.deploy.cli.internal.backup;
 
-import io.countersign.admin.internal.backup.Parties;
+import io.countersign.admin.internal.backup.Copies;
+import io.countersign.admin.internal.backup.Release;
+import io.countersign.admin.internal.backup.Restore;
+import io.countersign.admin.internal.backup.RestoreRecord;
 import io.countersign.admin.internal.backup.Ticket;
 import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.admin.internal.host.RingHome;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.LocalRing;
-import io.countersign.deploy.local.ProcessLock;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -43,9 +42,9 @@ public final class RestoreCommand implements Callable<Integer> {
   private static final String REQUEST = "restore.request";
 
   @Mixin private RingOptions options = new RingOptions();
-  @Mixin private KnownRing.Options trust = new KnownRing.Options();
+  @Mixin private TrustOptions trust = new TrustOptions();
   @Mixin private Custodians custodians = new Custodians();
-  @Mixin private RestoreRecord record = new RestoreRecord();
+  @Mixin private RestoreRecordOptions record = new RestoreRecordOptions();
 
   @Parameters(paramLabel = "FILE", description = "A backup; at most one for each party.")
   private List<Path> paths = new ArrayList<>();
@@ -68,55 +67,25 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (paths.isEmpty()) {
-      throw new CommandFailure(ExitCode.LOCAL, "name the backups to restore");
+    Restore restore =
+        new Restore(
+            options.home(),
+            options.ring(),
+            trust.value(),
+            custodians.cards(options.isNonInteractive()),
+            answers,
+            record.listener(options));
+    Restore.Result result =
+        store.isPresent()
+            ? restore.store(paths, store.get().toAbsolutePath())
+            : restore.parties(paths, replace);
+    if (result instanceof Restore.NeedsPieces needs) {
+      return ask(needs.request());
     }
-    List<BackupFile> files = BackupFile.read(paths);
-    KnownRing known = KnownRing.of(options, trust, files, store.isPresent());
-    if (parties(files).stream().distinct().count() < files.size()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "two of the backups are of the same party: name only its newest");
+    if (result instanceof Restore.StoreWritten written) {
+      return print(written);
     }
-    Path workspace = Restorer.workspace(RingHome.requireOwn(options.home()), options.ring());
-    List<Ticket> tickets = new ArrayList<>();
-    try (ProcessLock held =
-        ProcessLock.acquire(
-            workspace.resolve("lock"), () -> Console.say("waiting for another restore"))) {
-      Objects.requireNonNull(held);
-      Restorer.deleteStaged(options.folder());
-      Release release = new Release(workspace);
-      if (store.isPresent()) {
-        return rescue(known, files, release, store.get().toAbsolutePath());
-      }
-      Restorer restorer = new Restorer(options.home(), known);
-      List<BackupFile> missing = new ArrayList<>();
-      for (BackupFile file : files) {
-        Optional<Ticket> done = restorer.done(file, replace);
-        if (done.isPresent()) {
-          Console.say(
-              file.header().party()
-                  + " was restored from this copy before; --replace restores it again");
-          tickets.add(done.get());
-        } else {
-          Copies.requireRestorable(known.ring(), file, trust.isPartial());
-          restorer.requireFree(file, replace);
-          missing.add(file);
-        }
-      }
-      if (!missing.isEmpty()) {
-        Originals.requireGone(options.folder(), known.ring(), parties(missing));
-        if (!custodians.isGiven() && answers.isEmpty()) {
-          return ask(release.request(missing));
-        }
-        tickets.addAll(restore(missing, restorer, release));
-      }
-      release.end();
-    }
-    return finish(tickets);
-  }
-
-  private static List<String> parties(List<BackupFile> files) {
-    return files.stream().map(file -> file.header().party()).toList();
+    return finish(((Restore.Restored) result).tickets());
   }
 
   private int ask(Release.Request request) throws InterruptedException {
@@ -138,57 +107,15 @@ public final class RestoreCommand implements Callable<Integer> {
     return pending(Map.of("request", REQUEST, "words", request.words()));
   }
 
-  private int rescue(KnownRing known, List<BackupFile> files, Release release, Path target)
-      throws IOException, InterruptedException {
-    StoreRescue.require(known.ring(), files, target);
-    if (!custodians.isGiven() && answers.isEmpty()) {
-      return ask(release.request(files));
-    }
-    BackupFile file = files.get(0);
-    StoreRescue.extract(file, keys(files, release).get(0), target);
-    release.end();
+  private int print(Restore.StoreWritten written) {
     Console.say(
         "the store is in %s. A thief of the service could forge its backup, so compare this fingerprint with the one that 'backup' printed: %s"
-            .formatted(target, file.fingerprint()));
+            .formatted(written.directory(), written.fingerprint()));
     if (options.json()) {
-      Console.json(Map.of("store", target.toString(), "fingerprint", file.fingerprint()));
+      Console.json(
+          Map.of("store", written.directory().toString(), "fingerprint", written.fingerprint()));
     }
     return ExitCode.DONE.code();
-  }
-
-  private List<byte[]> keys(List<BackupFile> files, Release release) throws IOException {
-    Map<BackupFile, KeyPieces> pieces = custodians.pieces(files, options.isNonInteractive());
-    for (Path answer : answers) {
-      release.add(answer, pieces.values());
-    }
-    List<byte[]> keys = new ArrayList<>();
-    for (KeyPieces some : pieces.values()) {
-      keys.add(some.key());
-    }
-    return keys;
-  }
-
-  /** Restores all parties, or none if a key is incomplete. */
-  private List<Ticket> restore(List<BackupFile> files, Restorer restorer, Release release)
-      throws IOException {
-    List<byte[]> keys = keys(files, release);
-    List<String> lines = new ArrayList<>();
-    files.forEach(
-        file ->
-            lines.add(
-                "This restores "
-                    + file.header().describe()
-                    + ", whose fingerprint is "
-                    + file.fingerprint()
-                    + "."));
-    lines.add("What the party did after that is lost from its log. No other copy of it may run.");
-    return restorer.restore(
-        files,
-        keys,
-        outside -> {
-          lines.addAll(outside);
-          record.change().confirmation().require(lines, options.isNonInteractive());
-        });
   }
 
   private int finish(List<Ticket> tickets) throws IOException, InterruptedException {
@@ -221,26 +148,17 @@ public final class RestoreCommand implements Callable<Integer> {
       mixinStandardHelpOptions = true)
   int confirm(
       @Mixin RingOptions where,
-      @Mixin RestoreRecord signing,
+      @Mixin RestoreRecordOptions signing,
       @Parameters(
               arity = "0..*",
               paramLabel = "TICKET",
               description = "As 'restore' printed it (default: those of this machine).")
           @Nullable List<String> given)
       throws IOException, InterruptedException {
-    List<Ticket> tickets = new ArrayList<>();
-    if (given == null) {
-      for (Path party : Parties.all(where.existing())) {
-        Ticket.in(party).ifPresent(tickets::add);
-      }
-    } else {
-      given.forEach(text -> tickets.add(Ticket.parse(text)));
-    }
-    if (tickets.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "nothing was restored on this machine: give the ticket that 'countersign restore' printed");
-    }
-    return signing.sign(where, tickets);
+    return signing.sign(
+        where,
+        given == null
+            ? Restore.tickets(where.existing())
+            : given.stream().map(Ticket::parse).toList());
   }
 }

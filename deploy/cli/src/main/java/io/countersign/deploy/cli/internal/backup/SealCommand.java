@@ -1,17 +1,10 @@
 package io.countersign.deploy.cli.internal.backup;
 
-import io.countersign.admin.internal.backup.Parties;
-import io.countersign.admin.internal.session.Session;
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.internal.backup.Sealer;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.config.NodeConfigReader;
-import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +25,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class SealCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
-  @Mixin private Sealer.Output output = new Sealer.Output();
+  @Mixin private OutputDirectory output = new OutputDirectory();
 
   @Parameters(
       arity = "1..*",
@@ -48,36 +41,11 @@ final class SealCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    RingFolder folder = options.existing();
-    Sealer sealer = new Sealer(folder, output);
-    List<Sealer.Sealed> sealed = new ArrayList<>();
-    for (String name : names) {
-      Ring.Party party = Parties.require(ring(folder, name), name);
-      if (!Parties.isHere(folder, party)) {
-        throw new CommandFailure(
-            ExitCode.LOCAL, name + " is not in " + folder.path() + ": run this on its machine");
-      }
-      sealed.add(sealer.seal(party, copy));
-    }
-    Sealer.sayFingerprint(sealed);
+    List<Sealer.Sealed> sealed =
+        new Sealer(options.existing(), output.path(), Console::say).sealAll(names, copy);
     if (options.json()) {
       Console.json(Map.of("sealed", sealed));
     }
     return ExitCode.DONE.code();
-  }
-
-  /**
-   * Returns the ring as a node knows it, or else as the requester does after asking for records.
-   */
-  private Ring ring(RingFolder folder, String name) throws InterruptedException {
-    if (folder.nodeNames().contains(name) || !folder.hasRequester()) {
-      try (NodeKeys keys =
-          NodeKeys.open(NodeConfigReader.read(options.node(name).config()), Clock.systemUTC())) {
-        return keys.ring();
-      }
-    }
-    try (Session session = Session.current(folder, Console::say)) {
-      return session.ring();
-    }
   }
 }

@@ -1,18 +1,13 @@
 package io.countersign.deploy.cli.internal.backup;
 
-import io.countersign.admin.internal.backup.Archive;
-import io.countersign.admin.internal.backup.ShareCheck;
+import io.countersign.admin.internal.backup.VerifiedBackup;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.Custody;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.internal.backup.CopyState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,53 +24,22 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class VerifyBackupCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
-  @Mixin private KnownRing.Options trust = new KnownRing.Options();
+  @Mixin private TrustOptions trust = new TrustOptions();
   @Mixin private Custodians custodians = new Custodians();
 
   @Parameters(arity = "1..*", paramLabel = "FILE", description = "A backup.")
   private List<Path> paths = new ArrayList<>();
 
-  /**
-   * The result for one file.
-   *
-   * @param record the record by which it was judged
-   * @param opened true if cards decrypted it
-   */
-  record Verified(
-      String file,
-      String fileFingerprint,
-      String created,
-      long record,
-      CopyState copy,
-      boolean opened,
-      List<String> shares) {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<BackupFile> files = BackupFile.read(paths);
-    Ring ring = KnownRing.of(options, trust, files).ring();
-    files.forEach(file -> Copies.requireRestorable(ring, file, trust.isPartial()));
-    List<Verified> results = new ArrayList<>();
-    for (Map.Entry<BackupFile, KeyPieces> one :
-        custodians.pieces(files, options.isNonInteractive()).entrySet()) {
-      BackupFile file = one.getKey();
-      Custody.Copy copy = Copies.requireRestorable(ring, file, trust.isPartial());
-      List<String> shares = List.of();
-      if (custodians.isGiven()) {
-        ShareCheck check = new ShareCheck();
-        file.open(one.getValue().key(), content -> Archive.read(content, check));
-        shares = check.require(copy.party(), CopyState.usableKeys(ring, copy));
-      }
-      results.add(
-          new Verified(
-              file.path().toString(),
-              file.fingerprint(),
-              file.header().time().toString(),
-              ring.sequence(),
-              CopyState.of(ring, copy),
-              custodians.isGiven(),
-              shares));
-    }
+    List<VerifiedBackup> results =
+        VerifiedBackup.of(
+            options.home(),
+            options.ring(),
+            trust.value(),
+            paths,
+            custodians.cards(options.isNonInteractive()),
+            Console::say);
     if (options.json()) {
       Console.json(results);
     } else {
@@ -84,7 +48,7 @@ final class VerifyBackupCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  private static void print(Verified result) {
+  private static void print(VerifiedBackup result) {
     Console.print(
         "%s: intact, signed by %s at %s, %s under record %d; %s"
             .formatted(

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.ring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.admin.internal.backup.Copies;
 import io.countersign.admin.internal.ring.NodeHost;
 import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.admin.internal.session.RecordSync;
@@ -15,7 +16,6 @@ import io.countersign.coordinator.internal.status.Margin;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
-import io.countersign.deploy.cli.internal.backup.Copies;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.unlock.LockText;

@@ -1,8 +1,7 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.BackupHeader;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
@@ -18,7 +17,7 @@ public final class Copies {
   private Copies() {}
 
   /** Returns the line of {@code backup list}. */
-  static String line(CopyState copy) {
+  public static String line(CopyState copy) {
     String holders =
         copy.kind().equals(Custody.Copy.STANDBY)
             ? "on " + copy.custodians().get(0)
@@ -60,7 +59,7 @@ public final class Copies {
    * Returns the record's entry for a verified backup.
    *
    * @param partial true to accept one that has the present shares of only some keys
-   * @throws CommandFailure if it must not be restored
+   * @throws AdminException if it must not be restored
    */
   static Custody.Copy requireRestorable(Ring ring, BackupFile file, boolean partial) {
     BackupHeader header = file.header();
@@ -106,12 +105,12 @@ public final class Copies {
   /**
    * Returns a warning for a custodian who is asked to open a copy that is not current.
    *
-   * @throws CommandFailure if its party is revoked, and is no service whose store may be needed
+   * @throws AdminException if its party is revoked, and is no service whose store may be needed
    */
   static Optional<String> requireReleasable(Ring ring, BackupHeader header) {
     if (ring.revokes(header.party()) && !StoreRescue.isService(ring, header.party())) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           "%s is revoked, so its backup cannot be restored: release nothing, and tell the ring's administrators"
               .formatted(header.party()));
     }
@@ -129,11 +128,11 @@ public final class Copies {
         .map(view -> "this copy is %s, because %s".formatted(view.state(), view.reason()));
   }
 
-  private static CommandFailure refused(BackupFile file, String why) {
-    return new CommandFailure(ExitCode.REFUSED, file.path() + " " + why);
+  private static AdminException refused(BackupFile file, String why) {
+    return new AdminException(Reason.REFUSED, file.path() + " " + why);
   }
 
-  static String names(List<Custody.Custodian> custodians) {
+  public static String names(List<Custody.Custodian> custodians) {
     return custodians.stream().map(Custody.Custodian::name).collect(Collectors.joining(", "));
   }
 }

@@ -1,10 +1,11 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.StatusView;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.SatelliteClient;
 import io.countersign.deploy.config.ConfigException;
@@ -24,7 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Asks the ring, if a requester is here, whether a device may come back. */
+/** The question to the ring, if a requester is here, whether a device may come back. */
 final class Originals {
   /** The time that a coordinator may need to notice that a device has just stopped. */
   private static final Duration NOTICE = Duration.ofSeconds(20);
@@ -36,24 +37,28 @@ final class Originals {
   private Originals() {}
 
   /** Refuses devices that still run or are switched off. Without an answer, their guards decide. */
-  static void requireGone(RingFolder folder, Ring ring, List<String> parties)
+  static void requireGone(RingFolder folder, Ring ring, List<String> parties, Listener listener)
       throws IOException, InterruptedException {
     try (Session session = Session.open(folder)) {
       for (String party : parties) {
         requireSwitchedOn(session, ring, party);
       }
       List<String> running =
-          await(session, RUNNING, NOTICE, up -> up.stream().noneMatch(parties::contains));
+          await(
+              session,
+              RUNNING,
+              Deadline.after(NOTICE),
+              up -> up.stream().noneMatch(parties::contains));
       for (String party : parties) {
         if (running.contains(party)) {
-          throw new CommandFailure(
-              ExitCode.REFUSED,
+          throw new AdminException(
+              Reason.REFUSED,
               party
                   + " is running, and two copies must never run: stop it, or revoke it if it was stolen");
         }
       }
     } catch (ApiException | ConfigException unavailable) {
-      Console.say(
+      listener.progress(
           "cannot ask the ring whether "
               + String.join(", ", parties)
               + " still runs: make sure that it does not");
@@ -62,20 +67,16 @@ final class Originals {
 
   /** Returns the devices in one of the states, once they meet a condition or time is up. */
   static List<String> await(
-      Session session, Set<String> states, Duration most, Predicate<List<String>> wanted)
+      Session session, Set<String> states, Deadline deadline, Predicate<List<String>> wanted)
       throws InterruptedException {
-    long deadline = System.nanoTime() + most.toNanos();
-    while (true) {
-      List<String> up =
-          session.api().status().devices().stream()
-              .filter(device -> states.contains(device.state()))
-              .map(StatusView.DeviceView::name)
-              .toList();
-      if (wanted.test(up) || System.nanoTime() - deadline > 0) {
-        return up;
-      }
-      Thread.sleep(POLL.toMillis());
-    }
+    return deadline.poll(
+        POLL,
+        () ->
+            session.api().status().devices().stream()
+                .filter(device -> states.contains(device.state()))
+                .map(StatusView.DeviceView::name)
+                .toList(),
+        wanted);
   }
 
   private static void requireSwitchedOn(Session session, Ring ring, String device)
@@ -105,8 +106,8 @@ final class Originals {
           .ifPresent(receipt -> off.add(satellite));
     }
     if (!off.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           "%s is switched off at %s: replace it, or have its operators run 'countersign satellite on %s'"
               .formatted(device, String.join(", ", off), device));
     }

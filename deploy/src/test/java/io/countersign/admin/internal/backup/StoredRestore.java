@@ -1,7 +1,5 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.Archive;
-import io.countersign.admin.internal.backup.BackupHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

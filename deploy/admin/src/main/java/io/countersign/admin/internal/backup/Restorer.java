@@ -1,11 +1,8 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.Archive;
-import io.countersign.admin.internal.backup.Parties;
-import io.countersign.admin.internal.backup.Ticket;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
@@ -36,17 +33,19 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Brings a party back from a verified backup. It builds and checks the directory elsewhere, and one
- * rename puts it in place, so a crash leaves all of it or nothing.
+ * The step that brings a party back from a verified backup. It builds and checks the directory
+ * elsewhere, and one rename puts it in place, so a crash leaves all of it or nothing.
  */
 final class Restorer {
   private final Path home;
   private final RingFolder folder;
   private final KnownRing known;
+  private final Listener listener;
   private final Clock clock = Clock.systemUTC();
 
   /** The caller holds the lock of the {@link #workspace}. */
-  Restorer(Path home, KnownRing known) {
+  Restorer(Path home, KnownRing known, Listener listener) {
+    this.listener = listener;
     this.home = home;
     this.folder = RingFolder.of(home, known.ring().name());
     this.known = known;
@@ -74,14 +73,14 @@ final class Restorer {
     Ring.Party party = party(file);
     if (party.role() != Role.REQUESTER
         && new NodeProcess(folder.node(party.name())).find().isPresent()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           "%s is running here: stop it first, in a local ring with 'countersign node kill %s'"
               .formatted(party.name(), party.name()));
     }
     if (Parties.isHere(folder, party) && !replace) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           "%s exists, and is newer than any backup: if it is damaged, add --replace, which moves it aside"
               .formatted(Parties.place(folder, party)));
     }
@@ -195,11 +194,11 @@ final class Restorer {
     if (Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
       Path remains = workspace.resolve(party.name() + ".remains-" + clock.millis());
       PrivateFiles.move(place, remains);
-      Console.say(
+      listener.progress(
           "what was left of %s is in %s: destroy it once it is not needed as evidence"
               .formatted(party.name(), remains));
     }
     PrivateFiles.move(staged, place);
-    Console.say(party.name() + " is restored in " + place);
+    listener.progress(party.name() + " is restored in " + place);
   }
 }

@@ -1,14 +1,9 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.AdminException;
-import io.countersign.admin.internal.backup.Archive;
-import io.countersign.admin.internal.backup.BackupHeader;
-import io.countersign.admin.internal.backup.Box;
-import io.countersign.admin.internal.backup.Chunks;
-import io.countersign.admin.internal.backup.ShareCheck;
 import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;

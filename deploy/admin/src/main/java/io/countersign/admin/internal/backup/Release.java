@@ -1,10 +1,8 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.BackupHeader;
-import io.countersign.admin.internal.backup.Box;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.agent.ApproverCard;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -32,7 +30,7 @@ import java.util.function.Predicate;
  * The exchange with custodians who are elsewhere. The replacement makes a key and a {@link
  * Request}; each custodian compares its words, and answers with their pieces encrypted to that key.
  */
-final class Release {
+public final class Release {
   private static final int VERSION = 1;
   private static final int MAX_BYTES = 4 << 20;
   private static final int WORD_BYTES = 16;
@@ -47,23 +45,23 @@ final class Release {
    * @param recipient the replacement's P-256 key, as SubjectPublicKeyInfo in hex
    * @param backups the signed headers
    */
-  record Request(int v, String recipient, List<String> backups) {
+  public record Request(int v, String recipient, List<String> backups) {
     static Request read(Path file) throws IOException {
       return Release.read(file, Request.class, "a request of 'countersign restore'");
     }
 
-    List<BackupHeader> headers() {
+    public List<BackupHeader> headers() {
       return backups.stream()
           .map(text -> BackupHeader.of(Jws.parse(text, BackupHeader.TYPE, BackupHeader.MAX_CHARS)))
           .toList();
     }
 
-    String words() {
+    public String words() {
       byte[] hash = Octets.of(Json.write(this)).sha256().toByteArray();
       return String.join(" ", HashWords.of(Octets.of(Arrays.copyOf(hash, WORD_BYTES))));
     }
 
-    Answer answer(List<byte[]> pieces) {
+    public Answer answer(List<byte[]> pieces) {
       return new Answer(
           VERSION, pieces.stream().map(piece -> Box.seal(recipient, CONTEXT, piece)).toList());
     }
@@ -103,8 +101,8 @@ final class Release {
 
   private StoredKey stored() throws IOException {
     if (!Files.exists(keyFile)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           "this machine has no open request for pieces: run the command without --piece, and send the new request to the custodians");
     }
     return read(keyFile, StoredKey.class, "the key of a request");
@@ -122,8 +120,8 @@ final class Release {
       }
     }
     if (!used) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY,
+      throw new AdminException(
+          Reason.INTEGRITY,
           file
               + " is damaged, or answers another request: have its custodian release their piece again");
     }
@@ -138,8 +136,8 @@ final class Release {
               Box.publicKey(HexFormat.of().parseHex(key.spki())),
               KeyFactory.getInstance("EC").generatePrivate(secret)));
     } catch (GeneralSecurityException e) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY, keyFile + " is damaged: delete it, and ask the custodians again");
+      throw new AdminException(
+          Reason.INTEGRITY, keyFile + " is damaged: delete it, and ask the custodians again");
     }
   }
 
@@ -161,14 +159,14 @@ final class Release {
       Json.version("release", json, VERSION);
       return Json.read("release", json, type);
     } catch (EvidenceException e) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY,
+      throw new AdminException(
+          Reason.INTEGRITY,
           "%s is not %s (%s): get the file again".formatted(file, expected, e.getMessage()));
     }
   }
 
   /** Recognises an earlier request or answer by its first field, so that it may be replaced. */
-  static Predicate<Octets> startsWith(String field) {
+  public static Predicate<Octets> startsWith(String field) {
     return start ->
         new String(start.toByteArray(), StandardCharsets.US_ASCII)
             .startsWith("{\"v\":1,\"" + field + "\"");

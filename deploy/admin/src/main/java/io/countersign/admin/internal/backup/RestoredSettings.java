@@ -1,9 +1,7 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.PartyContent;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import java.nio.file.Path;
@@ -12,8 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Checks the settings in a backup before anything uses them. A thief of the party's identity key
- * can write them, so they must be confined to the directory, as {@link PartyContent} leaves them.
+ * The check of the settings in a backup before anything uses them. A thief of the party's identity
+ * key can write them, so they must be confined to the directory, as {@link PartyContent} leaves
+ * them.
  */
 final class RestoredSettings {
   private final Path directory;
@@ -70,9 +69,7 @@ final class RestoredSettings {
           .filter(file -> !file.startsWith(directory))
           .forEach(file -> outside.add("reads " + file));
     }
-    return outside.stream()
-        .map(text -> Console.shown("By the backup's settings, " + party + " " + text))
-        .toList();
+    return outside.stream().map(text -> "By the backup's settings, " + party + " " + text).toList();
   }
 
   private String database(NodeConfig.DatabasePart database) {
@@ -88,12 +85,11 @@ final class RestoredSettings {
     }
   }
 
-  private static CommandFailure forged(String named) {
-    return new CommandFailure(
-        ExitCode.INTEGRITY,
-        Console.shown(
-            "the backup's settings name "
-                + named
-                + "; 'countersign backup' never writes that, so use another backup"));
+  private static AdminException forged(String named) {
+    return new AdminException(
+        Reason.INTEGRITY,
+        "the backup's settings name "
+            + named
+            + "; 'countersign backup' never writes that, so use another backup");
   }
 }

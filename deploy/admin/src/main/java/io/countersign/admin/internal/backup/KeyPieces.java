@@ -1,10 +1,8 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.BackupHeader;
-import io.countersign.admin.internal.backup.Box;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.agent.ApproverCard;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.internal.unlock.Shamir;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -45,7 +43,7 @@ final class KeyPieces {
    * Decrypts a custodian's piece.
    *
    * @return empty if the key is not a custodian's
-   * @throws CommandFailure if it is, and the piece does not open
+   * @throws AdminException if it is, and the piece does not open
    */
   static Optional<byte[]> open(BackupHeader header, ApproverCard.Agreement card) {
     String own = HexFormat.of().formatHex(card.publicKey().getEncoded());
@@ -57,8 +55,8 @@ final class KeyPieces {
                 Box.open(card, header.context("piece"), piece.sealed())
                     .orElseThrow(
                         () ->
-                            new CommandFailure(
-                                ExitCode.INTEGRITY,
+                            new AdminException(
+                                Reason.INTEGRITY,
                                 "the piece of %s does not open for %s: its description was altered, so get the file again"
                                     .formatted(piece.custodian().name(), header.describe()))));
   }
@@ -77,12 +75,12 @@ final class KeyPieces {
   /**
    * Combines the pieces. The caller wipes the key.
    *
-   * @throws CommandFailure if there are too few
+   * @throws AdminException if there are too few
    */
   byte[] key() {
     if (opened.size() < header.need()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           "the backup of %s needs %d of its custodians (%s), and has %d: add their cards or pieces"
               .formatted(
                   header.party(), header.need(), Copies.names(header.custodians()), opened.size()));

@@ -1,14 +1,12 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.RefreshChoice;
-import io.countersign.admin.internal.backup.Ticket;
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.device.Follower;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.client.internal.Deadline;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Custody;
@@ -27,38 +25,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
-/** The options and the steps of the record that lists restores, and refreshes their shares. */
-final class RestoreRecord {
+/** The record that lists restores, and refreshes their shares. */
+public final class RestoreRecord {
   private static final Duration START = Duration.ofSeconds(90);
   private static final Duration POLL = Duration.ofSeconds(1);
 
-  @Mixin private ChangeOptions change = new ChangeOptions();
+  private RestoreRecord() {}
 
-  @Option(
-      names = "--no-refresh",
-      description = "Keep the shares, and with them the other devices' backups.")
-  private boolean noRefresh;
-
-  ChangeOptions change() {
-    return change;
-  }
-
-  /** Waits for the restored devices, and has the record signed. Returns the exit code. */
-  int sign(RingOptions options, List<Ticket> tickets) throws IOException, InterruptedException {
-    List<String> up = awaitDevices(options.existing(), tickets);
-    try (RingUpdater updater = change.open(options)) {
+  /** Waits for the restored devices, and has the record signed. */
+  public static ChangeResult sign(
+      RingFolder folder,
+      ChangeSettings settings,
+      Listener listener,
+      List<Ticket> tickets,
+      boolean refresh)
+      throws IOException, InterruptedException {
+    List<String> up = awaitDevices(folder, tickets, listener);
+    try (RingUpdater updater = RingUpdater.open(folder, settings, listener)) {
       List<Ticket> open =
           tickets.stream()
               .filter(ticket -> !ticket.isListed(updater.ring()))
               .sorted(Comparator.comparing(Ticket::text))
               .toList();
-      List<String> refreshed = keysToRefresh(updater.session(), open, up);
+      List<String> refreshed = keysToRefresh(updater.session(), open, up, refresh);
       updater.report("restored", tickets.stream().map(Ticket::text).toList());
       updater.report("refreshing", refreshed);
-      if (!noRefresh) {
+      if (refresh) {
         updater.whenActive(() -> followRefresh(updater, tickets, refreshed));
       }
       ChangeResult result =
@@ -79,28 +72,33 @@ final class RestoreRecord {
                   .map(Ticket::party)
                   .collect(Collectors.joining(", ", "restored ", "")));
       if (result.outcome().isUnfinished()) {
-        Console.say(next(tickets));
+        listener.progress(next(tickets));
       }
-      return options.report(result);
+      return result;
     }
   }
 
   /** A request that waits keeps its keys, whichever devices have started or stopped since. */
-  private List<String> keysToRefresh(Session session, List<Ticket> open, List<String> up)
+  private static List<String> keysToRefresh(
+      Session session, List<Ticket> open, List<String> up, boolean refresh)
       throws IOException, InterruptedException {
     if (open.isEmpty()) {
       return List.of();
     }
     RefreshChoice choice =
         new RefreshChoice(session.keys().records().path(), session.ring().hash(), open);
-    Optional<List<String>> earlier = noRefresh ? Optional.empty() : choice.read();
+    Optional<List<String>> earlier = refresh ? choice.read() : Optional.empty();
     if (earlier.isPresent() && hasOpenChange(session)) {
-      Console.say(
-          "continuing the waiting request, which refreshes %s; if a device was lost or restored since, cancel it and repeat this command"
-              .formatted(earlier.get().isEmpty() ? "no key" : String.join(", ", earlier.get())));
+      session
+          .listener()
+          .progress(
+              "continuing the waiting request, which refreshes %s; if a device was lost or restored since, cancel it and repeat this command"
+                  .formatted(
+                      earlier.get().isEmpty() ? "no key" : String.join(", ", earlier.get())));
       return earlier.get();
     }
-    List<String> keys = noRefresh ? List.of() : refreshable(session.ring(), open, up);
+    List<String> keys =
+        refresh ? refreshable(session.ring(), open, up, session.listener()) : List.of();
     choice.write(keys);
     return keys;
   }
@@ -131,14 +129,15 @@ final class RestoreRecord {
             .distinct()
             .toList();
     if (!keys.isEmpty()) {
-      Console.say(
+      updater.progress(
           "the refresh makes all backups of key %s stale: make new ones when it is done"
               .formatted(String.join(", ", keys)));
       Follower.follow(updater, keys);
     }
   }
 
-  static String next(List<Ticket> tickets) {
+  /** Returns the step that finishes these restores. */
+  public static String next(List<Ticket> tickets) {
     return tickets.stream()
         .map(Ticket::text)
         .collect(
@@ -147,9 +146,9 @@ final class RestoreRecord {
   }
 
   /** Returns the devices that are up. Nodes that were just restored need some time to start. */
-  private static List<String> awaitDevices(RingFolder folder, List<Ticket> tickets)
-      throws InterruptedException {
-    long deadline = System.nanoTime() + START.toNanos();
+  private static List<String> awaitDevices(
+      RingFolder folder, List<Ticket> tickets, Listener listener) throws InterruptedException {
+    Deadline deadline = Deadline.after(START);
     try (Session session = Session.open(folder)) {
       List<String> devices =
           session.ring().inForce(Role.DEVICE).stream()
@@ -162,17 +161,12 @@ final class RestoreRecord {
               .toList();
       while (true) {
         try {
-          return Originals.await(
-              session,
-              Set.of("up"),
-              Duration.ofNanos(deadline - System.nanoTime()),
-              up -> up.containsAll(devices));
+          return Originals.await(session, Set.of("up"), deadline, up -> up.containsAll(devices));
         } catch (ApiException e) {
-          if (!e.transientFailure() || System.nanoTime() - deadline > 0) {
-            Console.say(next(tickets));
+          if (!e.transientFailure() || !deadline.pause(POLL)) {
+            listener.progress(next(tickets));
             throw e;
           }
-          Thread.sleep(POLL.toMillis());
         }
       }
     }
@@ -182,7 +176,8 @@ final class RestoreRecord {
    * Returns the keys of the restored devices whose holders are all up. Refreshing another would
    * make the backup of a device that is still lost useless.
    */
-  private static List<String> refreshable(Ring ring, List<Ticket> tickets, List<String> up) {
+  static List<String> refreshable(
+      Ring ring, List<Ticket> tickets, List<String> up, Listener listener) {
     List<String> keys = new ArrayList<>();
     for (Ring.KeySet key : ring.keys()) {
       if (!key.deleted()
@@ -197,7 +192,7 @@ final class RestoreRecord {
         if (down.isEmpty()) {
           keys.add(key.name());
         } else {
-          Console.say(
+          listener.progress(
               "key %s is not refreshed while %s is down: run 'countersign admin refresh %s' later"
                   .formatted(key.name(), String.join(", ", down), key.name()));
         }

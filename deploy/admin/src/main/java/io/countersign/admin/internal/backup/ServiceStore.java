@@ -1,6 +1,6 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.admin.Listener;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.RingFolder;
@@ -32,11 +32,11 @@ record ServiceStore(Path folder, List<String> names) {
   }
 
   /** Notes that a backup, which was begun after this was read, is complete. */
-  void savedIn(String copy) {
+  void savedIn(String copy, Listener listener) {
     try {
       StoreOnly.saved(folder, copy, names);
     } catch (IOException e) {
-      Console.say(
+      listener.progress(
           "the service will go on asking for a backup, since " + folder + " is not writable");
     }
   }

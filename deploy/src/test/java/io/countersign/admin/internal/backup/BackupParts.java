@@ -1,11 +1,6 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
 import io.countersign.admin.AdminException;
-import io.countersign.admin.internal.backup.Archive;
-import io.countersign.admin.internal.backup.BackupHeader;
-import io.countersign.admin.internal.backup.Box;
-import io.countersign.admin.internal.backup.Chunks;
-import io.countersign.admin.internal.backup.Ticket;
 import io.countersign.deploy.fuzz.Entry;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;

@@ -1,14 +1,10 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.BackupHeader;
-import io.countersign.admin.internal.backup.Parties;
-import io.countersign.admin.internal.backup.PartyContent;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.internal.RecordFiles;
@@ -32,7 +28,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import picocli.CommandLine.Option;
 
 /**
  * A ring at the latest record that this machine can find, with the texts of its records. The admin
@@ -41,32 +36,6 @@ import picocli.CommandLine.Option;
 final class KnownRing {
   private final Ring ring;
   private final List<String> records = new ArrayList<>();
-
-  /** The options that say which ring to trust, and bring its later records. */
-  static final class Options {
-    @Option(
-        names = "--fingerprint",
-        paramLabel = "HEX",
-        description =
-            "A file's fingerprint as 'backup' printed it, once for each file; or the ring's. A machine that does not know the ring needs either.")
-    private List<String> fingerprints = new ArrayList<>();
-
-    @Option(
-        names = "--welcome",
-        paramLabel = "FILE",
-        description =
-            "A file of 'admin welcome' with the ring's latest records, for a machine without a requester.")
-    private Optional<Path> welcome = Optional.empty();
-
-    @Option(
-        names = "--partial",
-        description = "Accept a device's backup that is stale for some of its keys.")
-    private boolean partial;
-
-    boolean isPartial() {
-      return partial;
-    }
-  }
 
   /** The part of a welcome file that matters here. */
   record Welcome(List<String> records) {}
@@ -79,30 +48,29 @@ final class KnownRing {
   /**
    * Verifies backups, and merges their records with those of this machine and of a coordinator.
    *
-   * @throws CommandFailure if a backup is damaged or of another ring
-   */
-  static KnownRing of(RingOptions where, Options given, List<BackupFile> files)
-      throws IOException, InterruptedException {
-    return of(where, given, files, /* formerKeys= */ false);
-  }
-
-  /**
    * @param formerKeys true to accept backups that a replaced identity key signed
+   * @throws AdminException if a backup is damaged or of another ring
    */
-  static KnownRing of(RingOptions where, Options given, List<BackupFile> files, boolean formerKeys)
+  static KnownRing of(
+      Path home,
+      String ring,
+      BackupTrust given,
+      List<BackupFile> files,
+      boolean formerKeys,
+      Listener listener)
       throws IOException, InterruptedException {
-    RingFolder folder = where.folder();
+    RingFolder folder = RingFolder.of(home, ring);
     Optional<Octets> trusted = trusted(folder, given, files);
-    files.forEach(file -> requireOfRing(file, where.ring(), trusted));
+    files.forEach(file -> requireOfRing(file, ring, trusted));
     boolean asked = askCoordinator(folder);
     KnownRing known = ofBackups(files);
-    if (given.welcome.isPresent()) {
-      known.addWelcome(given.welcome.get());
+    if (given.welcome().isPresent()) {
+      known.addWelcome(given.welcome().get());
     }
-    known.addStored(folder);
+    known.addStored(folder, listener);
     files.forEach(file -> file.verify(known.ring, formerKeys));
-    if (!asked && given.welcome.isEmpty()) {
-      Console.say(
+    if (!asked && given.welcome().isEmpty()) {
+      listener.progress(
           "no coordinator was reached, so the backups are judged by record %d; if the ring has later ones, give them with --welcome"
               .formatted(known.ring.sequence()));
     }
@@ -123,7 +91,7 @@ final class KnownRing {
   }
 
   /** Returns the ring of a backup as this machine knows it, if it does. */
-  static Optional<Ring> local(Path home, BackupHeader header)
+  static Optional<Ring> local(Path home, BackupHeader header, Listener listener)
       throws IOException, InterruptedException {
     RingFolder folder = RingFolder.of(home, header.ring());
     Optional<KnownRing> known =
@@ -132,17 +100,17 @@ final class KnownRing {
             .map(KnownRing::new);
     if (known.isPresent()) {
       askCoordinator(folder);
-      known.get().addStored(folder);
+      known.get().addStored(folder, listener);
     }
     return known.map(KnownRing::ring);
   }
 
-  private void addStored(RingFolder folder) throws IOException {
+  private void addStored(RingFolder folder, Listener listener) throws IOException {
     for (Path party : Parties.all(folder)) {
       try {
         add(stored(party.resolve(PartyContent.RECORD)));
       } catch (EvidenceException | IOException e) {
-        Console.say("the records in %s are left out: %s".formatted(party, Causes.of(e)));
+        listener.progress("the records in %s are left out: %s".formatted(party, Causes.of(e)));
       }
     }
   }
@@ -157,13 +125,13 @@ final class KnownRing {
         : Optional.empty();
   }
 
-  private static Optional<Octets> trusted(RingFolder folder, Options given, List<BackupFile> files)
-      throws IOException {
+  private static Optional<Octets> trusted(
+      RingFolder folder, BackupTrust given, List<BackupFile> files) throws IOException {
     Optional<Octets> local = firstRecord(folder).map(KnownRing::fingerprint);
-    Optional<Octets> pinned = pinned(given.fingerprints, files);
+    Optional<Octets> pinned = pinned(given.fingerprints(), files);
     if (local.isPresent() && pinned.isPresent() && !local.equals(pinned)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           folder.path() + " holds a ring with another fingerprint: choose another --home");
     }
     return pinned.or(() -> local);
@@ -173,27 +141,27 @@ final class KnownRing {
    * Returns the ring's fingerprint that the user's fingerprints vouch for. A file's covers its
    * ring's.
    *
-   * @throws CommandFailure if one matches nothing, or only some files have theirs
+   * @throws AdminException if one matches nothing, or only some files have theirs
    */
   static Optional<Octets> pinned(List<String> given, List<BackupFile> files) {
     List<String> all = given.stream().map(text -> text.strip().toLowerCase(Locale.ROOT)).toList();
     String ring = files.get(0).header().fingerprint();
     for (String digits : all) {
       if (!digits.matches("[0-9a-f]{64}")) {
-        throw new CommandFailure(ExitCode.LOCAL, "--fingerprint must be 64 hexadecimal digits");
+        throw new AdminException(Reason.LOCAL, "--fingerprint must be 64 hexadecimal digits");
       }
       if (!digits.equals(ring)
           && files.stream().noneMatch(file -> file.fingerprint().equals(digits))) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
+        throw new AdminException(
+            Reason.REFUSED,
             "the fingerprint %s is of another ring or another file: use the files for which 'countersign backup' printed it"
                 .formatted(digits));
       }
     }
     for (BackupFile file : files) {
       if (!all.stream().allMatch(ring::equals) && !all.contains(file.fingerprint())) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
+        throw new AdminException(
+            Reason.REFUSED,
             file.path() + " has none of these fingerprints: give one --fingerprint for each file");
       }
     }
@@ -203,20 +171,20 @@ final class KnownRing {
   private static void requireOfRing(BackupFile file, String name, Optional<Octets> trusted) {
     BackupHeader header = file.header();
     if (!header.ring().equals(name)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           "%s is a backup of another ring, %s: if you mean that one, add --ring %s"
               .formatted(file.path(), header.ring(), header.ring()));
     }
     if (trusted.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           "this machine does not know ring %s: add --fingerprint, which 'countersign backup' printed and every node.conf has as record.sha256"
               .formatted(name));
     }
     if (!trusted.get().hex().equals(header.fingerprint())) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           "%s is a backup of another ring, which has the same name and the fingerprint %s"
               .formatted(file.path(), header.fingerprint()));
     }
@@ -240,8 +208,8 @@ final class KnownRing {
       byte[] json = Release.compact(file, EvidenceFile.MAX_OCTETS);
       add(Json.readIgnoringUnknown("welcome", json, Welcome.class).records());
     } catch (EvidenceException e) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY,
+      throw new AdminException(
+          Reason.INTEGRITY,
           "%s is not a welcome file of this ring (%s): get one from 'countersign admin welcome'"
               .formatted(file, e.getMessage()));
     }

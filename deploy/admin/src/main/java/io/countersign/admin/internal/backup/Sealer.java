@@ -1,14 +1,11 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.Archive;
-import io.countersign.admin.internal.backup.BackupHeader;
-import io.countersign.admin.internal.backup.Parties;
-import io.countersign.admin.internal.backup.PartyContent;
-import io.countersign.admin.internal.backup.ShareCheck;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.StagedFile;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
@@ -37,10 +34,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import picocli.CommandLine.Option;
 
-/** Writes the backup of a party of this machine, for a copy that the party's own records list. */
-final class Sealer {
+/**
+ * The writer of the backups of this machine's parties, each for a copy that the party's own records
+ * list.
+ */
+public final class Sealer {
   private static final Duration RECORD_WAIT = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final int TRIES = 3;
@@ -49,35 +48,28 @@ final class Sealer {
 
   private final RingFolder folder;
   private final Path output;
+  private final Listener listener;
   private final Clock clock = Clock.systemUTC();
-
-  /** The {@code --output} option. */
-  static final class Output {
-    @Option(
-        names = {"-o", "--output"},
-        paramLabel = "DIR",
-        description = "Directory for the backups (default: the current one).")
-    private Path directory = Path.of("");
-  }
 
   /**
    * A written backup.
    *
    * @param fingerprint the ring's
    */
-  record Sealed(
+  public record Sealed(
       String party, String copy, String file, String fingerprint, String fileFingerprint) {}
 
   /** Creates the output directory, so that a mistake shows before anybody approves. */
-  Sealer(RingFolder folder, Output given) throws IOException {
+  public Sealer(RingFolder folder, Path output, Listener listener) throws IOException {
     this.folder = folder;
-    this.output = given.directory;
+    this.output = output;
+    this.listener = listener;
     if (Files.isRegularFile(output)) {
-      throw new CommandFailure(ExitCode.LOCAL, output + " is a file: give --output a directory");
+      throw new AdminException(Reason.LOCAL, output + " is a file: give --output a directory");
     }
     if (output.toAbsolutePath().normalize().startsWith(folder.path())) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           "a backup in the ring's own directory would be lost with it: name another with --output");
     }
     if (!Files.isDirectory(output)) {
@@ -85,14 +77,52 @@ final class Sealer {
     }
   }
 
+  /**
+   * Writes the backups of parties of this machine.
+   *
+   * @param copy the copy, or empty for each party's latest
+   */
+  public List<Sealed> sealAll(List<String> names, String copy)
+      throws IOException, InterruptedException {
+    List<Sealed> sealed = new ArrayList<>();
+    for (String name : names) {
+      Ring.Party party = Parties.require(ring(name), name);
+      if (!Parties.isHere(folder, party)) {
+        throw new AdminException(
+            Reason.LOCAL, name + " is not in " + folder.path() + ": run this on its machine");
+      }
+      sealed.add(seal(party, copy));
+    }
+    reportFingerprint(sealed);
+    return sealed;
+  }
+
+  /**
+   * Returns the ring as a node knows it, or else as the requester does after asking for records.
+   */
+  private Ring ring(String name) throws InterruptedException {
+    if (folder.nodeNames().contains(name)) {
+      try (NodeKeys keys =
+          NodeKeys.open(NodeConfigReader.read(folder.node(name).config()), clock)) {
+        return keys.ring();
+      }
+    }
+    if (!folder.hasRequester()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "ring %s has no node '%s'; it has %s"
+              .formatted(folder.path().getFileName(), name, folder.nodeNames()));
+    }
+    try (Session session = Session.current(folder, listener)) {
+      return session.ring();
+    }
+  }
+
   /** Gives a party the records that it lacks, after a wait in which a running node takes them. */
   void bringRecords(Ring.Party party, RecordFolder from, long sequence)
       throws IOException, InterruptedException {
     RecordFolder own = RecordFolder.beside(sources(party).recordFile());
-    long deadline = System.nanoTime() + RECORD_WAIT.toNanos();
-    while (own.text(sequence).isEmpty() && runs(party) && System.nanoTime() - deadline < 0) {
-      Thread.sleep(POLL.toMillis());
-    }
+    Deadline.after(RECORD_WAIT).await(POLL, () -> own.text(sequence).isPresent() || !runs(party));
     from.copyTo(own);
   }
 
@@ -123,8 +153,8 @@ final class Sealer {
         return sealed.get();
       }
     }
-    throw new CommandFailure(
-        ExitCode.CANNOT_SUCCEED,
+    throw new AdminException(
+        Reason.CANNOT_SUCCEED,
         "the ring's record kept changing while " + party.name() + " was copied: try again later");
   }
 
@@ -174,8 +204,8 @@ final class Sealer {
         written.verify(ring);
         staged.create();
       }
-      store.ifPresent(one -> one.savedIn(copy.id()));
-      Console.say(
+      store.ifPresent(one -> one.savedIn(copy.id(), listener));
+      listener.progress(
           "%s is in %s, whose fingerprint is %s; %d of %s can open it"
               .formatted(
                   party.name(),
@@ -205,8 +235,8 @@ final class Sealer {
             ? LogArchive.verify(node.log(), owner.identity(), owner.verifier())
             : LogVerification.of(node.log(), owner.identity(), owner.verifier());
     if (log instanceof LogVerification.Damaged damage) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY,
+      throw new AdminException(
+          Reason.INTEGRITY,
           "%s is damaged (%s), so this backup could not be restored: keep the earlier one"
               .formatted(damage.file(), damage.reason()));
     }
@@ -214,7 +244,8 @@ final class Sealer {
             && coordinator.database().isPresent())
         || (node.part() instanceof NodeConfig.ServicePart service
             && service.database().isPresent())) {
-      Console.say("the shared database of " + party.name() + " is not in this backup: use pg_dump");
+      listener.progress(
+          "the shared database of " + party.name() + " is not in this backup: use pg_dump");
     }
     return PartyContent.of(conf, node);
   }
@@ -226,26 +257,26 @@ final class Sealer {
             .reduce((earlier, later) -> later)
             .orElseThrow(
                 () ->
-                    new CommandFailure(
-                        ExitCode.REFUSED,
+                    new AdminException(
+                        Reason.REFUSED,
                         "record %d, the latest that %s has, lists no such copy of it: run 'countersign backup %s' where a requester is"
                             .formatted(ring.sequence(), party, party)));
     CopyState view = CopyState.of(ring, copy);
     if (!view.current()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           "copy %s is stale, because %s: run 'countersign backup %s' where a requester is"
               .formatted(copy.id(), view.reason(), party));
     }
     return copy;
   }
 
-  static void sayFingerprint(List<Sealed> sealed) {
+  void reportFingerprint(List<Sealed> sealed) {
     sealed.stream()
         .findFirst()
         .ifPresent(
             one ->
-                Console.say(
+                listener.progress(
                     "keep backups away from this machine, and their fingerprints apart from them; the ring's is  "
                         + one.fingerprint()));
   }

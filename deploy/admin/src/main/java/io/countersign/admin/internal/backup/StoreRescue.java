@@ -1,8 +1,7 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.Archive;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -36,11 +35,10 @@ final class StoreRescue {
   /** Refuses what cannot succeed, before custodians are asked. */
   static void require(Ring ring, List<BackupFile> files, Path target) {
     if (files.size() != 1 || !isService(ring, files.get(0).header().party())) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "--store-only needs one backup, of a crypto service");
+      throw new AdminException(Reason.LOCAL, "--store-only needs one backup, of a crypto service");
     }
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-      throw new CommandFailure(ExitCode.LOCAL, target + " exists: name a new directory");
+      throw new AdminException(Reason.LOCAL, target + " exists: name a new directory");
     }
   }
 
@@ -60,8 +58,8 @@ final class StoreRescue {
     try {
       file.open(key, content -> Archive.read(content, filter));
       if (Files.notExists(staged)) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
+        throw new AdminException(
+            Reason.REFUSED,
             file.path() + " has no store: if the service used PostgreSQL, restore that database");
       }
       PrivateFiles.sync(staged);

@@ -1,10 +1,7 @@
-package io.countersign.deploy.cli.internal.backup;
+package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.backup.BackupHeader;
-import io.countersign.admin.internal.backup.Chunks;
-import io.countersign.admin.internal.backup.Frames;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -110,12 +107,11 @@ record BackupFile(
   /**
    * Reads a whole file, and keeps all but its content.
    *
-   * @throws CommandFailure if it is not a complete backup
+   * @throws AdminException if it is not a complete backup
    */
   static BackupFile read(Path path) throws IOException {
     if (Files.exists(path) && !Files.isRegularFile(path)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, path + " is not a regular file: name a .backup file");
+      throw new AdminException(Reason.LOCAL, path + " is not a regular file: name a .backup file");
     }
     MessageDigest digest = sha256();
     try (DataInputStream in =
@@ -156,12 +152,12 @@ record BackupFile(
   private static void requireFirstLine(Path path, byte[] line) {
     String text = new String(line, StandardCharsets.US_ASCII);
     if (text.matches(MAGIC + "([2-9]\n|[1-9][0-9])")) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, path + " is a backup of a later version: upgrade Countersign");
+      throw new AdminException(
+          Reason.LOCAL, path + " is a backup of a later version: upgrade Countersign");
     }
     if (!Arrays.equals(line, FIRST_LINE)) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY,
+      throw new AdminException(
+          Reason.INTEGRITY,
           path
               + " is not a backup, or was converted as text: name a file of 'countersign backup', copied in binary mode");
     }
@@ -176,7 +172,7 @@ record BackupFile(
    * Checks that the party signed the header and the whole file, with its present key. A former key
    * may have been stolen, so pass the ring at its latest record.
    *
-   * @throws CommandFailure if it did not
+   * @throws AdminException if it did not
    */
   void verify(Ring ring) {
     verify(ring, /* formerKeys= */ false);
@@ -192,8 +188,8 @@ record BackupFile(
             .findFirst()
             .orElseThrow(() -> damaged(path, "no party of the ring signed it"));
     if (!formerKeys && !signer.serial().equals(ring.party(header.party()).orElseThrow().serial())) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           "%s is stale or forged, because a former identity key of %s signed it: use a newer backup%s"
               .formatted(path, header.party(), StoreRescue.advice(ring, header.party())));
     }
@@ -222,9 +218,9 @@ record BackupFile(
     }
   }
 
-  static CommandFailure damaged(Path path, String why) {
-    return new CommandFailure(
-        ExitCode.INTEGRITY, path + " is damaged (" + why + "): use another copy of it");
+  static AdminException damaged(Path path, String why) {
+    return new AdminException(
+        Reason.INTEGRITY, path + " is damaged (" + why + "): use another copy of it");
   }
 
   private static byte[] signed(Octets digest) {

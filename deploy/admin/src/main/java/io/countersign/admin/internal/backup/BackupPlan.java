@@ -1,0 +1,153 @@
+package io.countersign.admin.internal.backup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.backup.CopyEntries;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The parties to back up, and who can open their copies. With neither custodians nor a standby,
+ * each party's last copies are renewed.
+ *
+ * @param names the parties, or none for all except satellites
+ * @param custodians people of the ring, or paths of enrolment files
+ * @param need how many custodians can open a copy; empty for a majority
+ * @param standby the enrolment file of a standby machine's card
+ */
+public record BackupPlan(
+    List<String> names, List<String> custodians, Optional<Integer> need, Optional<Path> standby) {
+  /** The check that an enrolment file, whose card the record does not know, is from its maker. */
+  @FunctionalInterface
+  public interface WordsCheck {
+    /** Accepts every file, for cards that the caller made. */
+    WordsCheck NONE = (maker, words) -> {};
+
+    /** Throws an {@link AdminException} unless the maker has the same words. */
+    void require(String maker, String words) throws IOException;
+  }
+
+  public BackupPlan {
+    if (standby.isPresent() && (names.isEmpty() || !custodians.isEmpty())) {
+      throw mistake(
+          "--standby goes with neither --all nor --custodians: name the party that it stands by for");
+    }
+    if (need.isPresent() && custodians.isEmpty()) {
+      throw mistake("--need goes with --custodians");
+    }
+  }
+
+  /** Drafts the record's entries. */
+  List<Custody.Copy> copies(Ring ring, WordsCheck words) throws IOException {
+    List<Ring.Party> parties =
+        names.isEmpty()
+            ? ring.parties().stream()
+                .filter(party -> !party.revoked() && party.role() != Role.SATELLITE)
+                .toList()
+            : names.stream().distinct().map(name -> Parties.require(ring, name)).toList();
+
+    if (standby.isPresent()) {
+      List<Custody.Custodian> one = List.of(enrolled(ring, standby.get(), words));
+      return parties.stream()
+          .map(party -> CopyEntries.draft(ring, party, Custody.Copy.STANDBY, 1, one))
+          .toList();
+    }
+    if (custodians.isEmpty()) {
+      return parties.stream().flatMap(party -> renewed(ring, party)).toList();
+    }
+    int needed = need.orElse(custodians.size() / 2 + 1);
+    if (needed < 2 || needed > custodians.size()) {
+      throw mistake(
+          "a backup needs at least 2 custodians to open it, and at most all %d: correct --need or --custodians"
+              .formatted(custodians.size()));
+    }
+    List<Custody.Custodian> chosen = new ArrayList<>();
+    for (String custodian : custodians) {
+      chosen.add(custodian(ring, custodian.strip(), words));
+    }
+    if (chosen.stream().map(Custody.Custodian::agreement).distinct().count() < chosen.size()) {
+      throw mistake("--custodians names one card twice");
+    }
+    return parties.stream()
+        .map(party -> CopyEntries.draft(ring, party, Custody.Copy.BACKUP, needed, chosen))
+        .toList();
+  }
+
+  /**
+   * Repeats a party's last backup and last standby. A person of the ring gets their present card.
+   */
+  private static Stream<Custody.Copy> renewed(Ring ring, Ring.Party party) {
+    Map<String, Custody.Copy> last = new LinkedHashMap<>();
+    ring.policy().custody().copiesOf(party.name()).forEach(copy -> last.put(copy.kind(), copy));
+    if (last.isEmpty()) {
+      throw mistake(party.name() + " has no copy to renew: give --custodians or --standby");
+    }
+    return last.values().stream()
+        .map(
+            copy ->
+                CopyEntries.draft(
+                    ring,
+                    party,
+                    copy.kind(),
+                    copy.need(),
+                    copy.custodians().stream()
+                        .map(was -> person(ring, was.name()).orElse(was))
+                        .toList()));
+  }
+
+  private static Custody.Custodian custodian(Ring ring, String given, WordsCheck words)
+      throws IOException {
+    Optional<Custody.Custodian> person = person(ring, given);
+    if (person.isPresent()) {
+      return person.get();
+    }
+    if (Name.isValid(given) && !Files.exists(Path.of(given))) {
+      throw mistake(
+          "'%s' is neither a person of the ring nor a file: name one of %s, or an enrolment file of 'countersign card new'"
+              .formatted(
+                  given, ring.policy().people().stream().map(AccessPolicy.Person::name).toList()));
+    }
+    return enrolled(ring, Path.of(given), words);
+  }
+
+  private static Optional<Custody.Custodian> person(Ring ring, String name) {
+    Optional<AccessPolicy.Person> person = ring.policy().person(name);
+    if (person.isPresent() && ring.agent(name).filter(ring::revokes).isPresent()) {
+      throw new AdminException(
+          Reason.REFUSED, name + " is revoked, and cannot be a custodian: give other --custodians");
+    }
+    return person.map(
+        one -> new Custody.Custodian(name, Enrolment.verified(one.enrolment()).agreementKey()));
+  }
+
+  /** Reads an enrolment file, and has it confirmed unless the record knows its card. */
+  private static Custody.Custodian enrolled(Ring ring, Path path, WordsCheck words)
+      throws IOException {
+    EnrolmentFile file = EnrolmentFile.read(path);
+    Custody.Custodian custodian =
+        new Custody.Custodian(file.name(), file.enrolment().agreementKey());
+    if (ring.policy().custody().copies().stream()
+        .noneMatch(copy -> copy.custodians().contains(custodian))) {
+      words.require(file.name(), file.words());
+    }
+    return custodian;
+  }
+
+  private static AdminException mistake(String message) {
+    return new AdminException(Reason.LOCAL, message);
+  }
+}

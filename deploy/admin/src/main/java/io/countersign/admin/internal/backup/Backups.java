@@ -1,0 +1,113 @@
+package io.countersign.admin.internal.backup;
+
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.ChangeSettings;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.internal.backup.CopyState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The operations on the copies that a ring's record lists. */
+public final class Backups {
+  /**
+   * The result of taking backups. Both lists are empty until the record is active.
+   *
+   * @param sealed the files that were written
+   * @param elsewhere the parties whose backups must still be sealed on their own machines
+   */
+  public record Result(ChangeResult change, List<Sealer.Sealed> sealed, List<String> elsewhere) {}
+
+  private Backups() {}
+
+  /**
+   * Has a record list the copies, then writes those of this machine's parties. Repeating the call
+   * resumes a change that waits for approval.
+   *
+   * @param output the directory for the files
+   */
+  public static Result take(
+      RingFolder folder,
+      ChangeSettings settings,
+      Listener listener,
+      BackupPlan plan,
+      Path output,
+      BackupPlan.WordsCheck words)
+      throws IOException, InterruptedException {
+    Sealer sealer = new Sealer(folder, output, listener);
+    try (RingUpdater updater = RingUpdater.open(folder, settings, listener)) {
+      List<Custody.Copy> copies = plan.copies(updater.ring(), words);
+      updater.requireVersion(AccessPolicy.RECORD_VERSION, "it lists backups");
+      List<Sealer.Sealed> sealed = new ArrayList<>();
+      List<String> elsewhere = new ArrayList<>();
+      updater.whenActive(() -> seal(updater, sealer, copies, sealed, elsewhere));
+      ChangeResult change =
+          updater.apply(
+              ring -> {
+                RingChange listed = RingChange.of(ring);
+                copies.forEach(copy -> listed.custody(custody -> custody.with(copy)));
+                return listed;
+              },
+              copies.stream()
+                  .map(Custody.Copy::party)
+                  .distinct()
+                  .collect(Collectors.joining(", ", "it lists copies of ", "")));
+      return new Result(change, List.copyOf(sealed), List.copyOf(elsewhere));
+    }
+  }
+
+  private static void seal(
+      RingUpdater updater,
+      Sealer sealer,
+      List<Custody.Copy> copies,
+      List<Sealer.Sealed> sealed,
+      List<String> elsewhere)
+      throws IOException, InterruptedException {
+    for (Custody.Copy copy : copies) {
+      Ring.Party party = updater.ring().party(copy.party()).orElseThrow();
+      if (Parties.isHere(updater.folder(), party)) {
+        sealer.bringRecords(party, updater.session().keys().records(), updater.ring().sequence());
+        sealed.add(sealer.seal(party, copy.id()));
+      } else {
+        elsewhere.add(copy.party());
+        updater.progress(
+            "no backup of %s exists yet; on its machine, run: countersign backup seal %s --ring %s --copy %s"
+                .formatted(copy.party(), copy.party(), updater.ring().name(), copy.id()));
+      }
+    }
+    sealer.reportFingerprint(sealed);
+    Copies.nextRefresh(updater.ring(), copies.stream().map(Custody.Copy::party).toList())
+        .ifPresent(updater::progress);
+    updater.report("sealed", sealed);
+    updater.report("elsewhere", elsewhere);
+  }
+
+  /** Returns the record's copies, with what this machine knows of its services' stores. */
+  public static List<CopyState> list(RingFolder folder, Ring ring) throws IOException {
+    List<CopyState> views = new ArrayList<>();
+    for (CopyState copy : CopyState.all(ring)) {
+      views.add(ServiceStore.judge(folder, copy));
+    }
+    return views;
+  }
+
+  /** Removes copies from the record. */
+  public static ChangeResult forget(RingUpdater updater, List<String> ids)
+      throws IOException, InterruptedException {
+    return updater.apply(
+        ring -> {
+          RingChange fewer = RingChange.of(ring);
+          ids.forEach(id -> fewer.custody(custody -> custody.withoutCopy(id)));
+          return fewer;
+        },
+        "it lists no copy " + String.join(", ", ids));
+  }
+}

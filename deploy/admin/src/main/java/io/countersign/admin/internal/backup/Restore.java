@@ -1,0 +1,207 @@
+package io.countersign.admin.internal.backup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.deploy.local.ProcessLock;
+import io.countersign.deploy.local.RingFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A restore on this machine. It refuses what cannot succeed before any custodian is asked.
+ *
+ * @param answers the files with which absent custodians answered the request
+ */
+public record Restore(
+    Path home,
+    String ring,
+    BackupTrust trust,
+    CustodianCards cards,
+    List<Path> answers,
+    Listener listener) {
+  /** The state in which a restore ends. */
+  public sealed interface Result {}
+
+  /** The request that custodians must answer, since there were neither cards nor answers. */
+  public record NeedsPieces(Release.Request request) implements Result {}
+
+  /** The parties that are in place, for a {@link RestoreRecord} to list. */
+  public record Restored(List<Ticket> tickets) implements Result {}
+
+  /** A service's store, with the fingerprint of the backup that it came from. */
+  public record StoreWritten(Path directory, String fingerprint) implements Result {}
+
+  private interface Step {
+    Result run(KnownRing known, List<BackupFile> files, Release release)
+        throws IOException, InterruptedException;
+  }
+
+  /**
+   * Brings parties back from their backups.
+   *
+   * @param replace true to move an existing directory aside
+   */
+  public Result parties(List<Path> backups, boolean replace)
+      throws IOException, InterruptedException {
+    return locked(
+        backups,
+        /* formerKeys= */ false,
+        (known, files, release) -> restoreMissing(known, files, release, replace));
+  }
+
+  /**
+   * Writes only a service's store to a new directory, even if the service was replaced or revoked.
+   */
+  public Result store(List<Path> backups, Path target) throws IOException, InterruptedException {
+    return locked(
+        backups,
+        /* formerKeys= */ true,
+        (known, files, release) -> {
+          StoreRescue.require(known.ring(), files, target);
+          if (cards.isEmpty() && answers.isEmpty()) {
+            return new NeedsPieces(release.request(files));
+          }
+          StoreRescue.extract(files.get(0), keys(files, release).get(0), target);
+          release.end();
+          return new StoreWritten(target, files.get(0).fingerprint());
+        });
+  }
+
+  /** Verifies the backups, and runs a step while no other restore of the ring runs. */
+  private Result locked(List<Path> backups, boolean formerKeys, Step step)
+      throws IOException, InterruptedException {
+    if (backups.isEmpty()) {
+      throw new AdminException(Reason.LOCAL, "name the backups to restore");
+    }
+    List<BackupFile> files = BackupFile.read(backups);
+    KnownRing known = KnownRing.of(home, ring, trust, files, formerKeys, listener);
+    if (names(files).stream().distinct().count() < files.size()) {
+      throw new AdminException(
+          Reason.LOCAL, "two of the backups are of the same party: name only its newest");
+    }
+    Path workspace = Restorer.workspace(RingHome.requireOwn(home), ring);
+    try (ProcessLock held =
+        ProcessLock.acquire(
+            workspace.resolve("lock"), () -> listener.progress("waiting for another restore"))) {
+      Objects.requireNonNull(held);
+      Restorer.deleteStaged(RingFolder.of(home, ring));
+      return step.run(known, files, new Release(workspace));
+    }
+  }
+
+  private Result restoreMissing(
+      KnownRing known, List<BackupFile> files, Release release, boolean replace)
+      throws IOException, InterruptedException {
+    List<Ticket> tickets = new ArrayList<>();
+    Restorer restorer = new Restorer(home, known, listener);
+    List<BackupFile> missing = new ArrayList<>();
+    for (BackupFile file : files) {
+      Optional<Ticket> done = restorer.done(file, replace);
+      if (done.isPresent()) {
+        listener.progress(
+            file.header().party()
+                + " was restored from this copy before; --replace restores it again");
+        tickets.add(done.get());
+      } else {
+        Copies.requireRestorable(known.ring(), file, trust.partial());
+        restorer.requireFree(file, replace);
+        missing.add(file);
+      }
+    }
+    if (!missing.isEmpty()) {
+      Originals.requireGone(RingFolder.of(home, ring), known.ring(), names(missing), listener);
+      if (cards.isEmpty() && answers.isEmpty()) {
+        return new NeedsPieces(release.request(missing));
+      }
+      tickets.addAll(restore(missing, restorer, release));
+    }
+    release.end();
+    return new Restored(tickets);
+  }
+
+  private static List<String> names(List<BackupFile> files) {
+    return files.stream().map(file -> file.header().party()).toList();
+  }
+
+  private List<byte[]> keys(List<BackupFile> files, Release release) throws IOException {
+    Map<BackupFile, KeyPieces> pieces = cards.pieces(files);
+    for (Path answer : answers) {
+      release.add(answer, pieces.values());
+    }
+    List<byte[]> keys = new ArrayList<>();
+    for (KeyPieces some : pieces.values()) {
+      keys.add(some.key());
+    }
+    return keys;
+  }
+
+  /** Restores all parties, or none if a key is incomplete. */
+  private List<Ticket> restore(List<BackupFile> files, Restorer restorer, Release release)
+      throws IOException {
+    List<byte[]> keys = keys(files, release);
+    List<String> lines = new ArrayList<>();
+    files.forEach(
+        file ->
+            lines.add(
+                "This restores "
+                    + file.header().describe()
+                    + ", whose fingerprint is "
+                    + file.fingerprint()
+                    + "."));
+    lines.add("What the party did after that is lost from its log. No other copy of it may run.");
+    return restorer.restore(
+        files,
+        keys,
+        outside -> {
+          lines.addAll(outside);
+          if (!listener.confirm(lines)) {
+            throw new AdminException(Reason.LOCAL, RingUpdater.NOT_CONFIRMED);
+          }
+        });
+  }
+
+  /** Reads a request for a custodian, and reports what answering it would open. */
+  public static Release.Request reviewRequest(Path home, Path file, Listener listener)
+      throws IOException, InterruptedException {
+    Release.Request request = Release.Request.read(file);
+    List<BackupHeader> headers = request.headers();
+    if (headers.isEmpty()) {
+      throw new AdminException(Reason.INTEGRITY, file + " names no backup: get the file again");
+    }
+    for (BackupHeader header : headers) {
+      listener.progress("This opens " + header.describe() + ".");
+      KnownRing.local(home, header, listener)
+          .ifPresentOrElse(
+              ring ->
+                  Copies.requireReleasable(ring, header)
+                      .ifPresent(
+                          why -> listener.progress("Warning: " + why + ". Ask why it is needed.")),
+              () ->
+                  listener.progress(
+                      "This machine has no records of that ring, so it cannot tell whether the copy is stale or its party revoked."));
+    }
+    return request;
+  }
+
+  /** Returns the tickets of this machine's restored parties, of which there must be one. */
+  public static List<Ticket> tickets(RingFolder folder) throws IOException {
+    List<Ticket> tickets = new ArrayList<>();
+    for (Path party : Parties.all(folder)) {
+      Ticket.in(party).ifPresent(tickets::add);
+    }
+    if (tickets.isEmpty()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "nothing was restored on this machine: give the ticket that 'countersign restore' printed");
+    }
+    return tickets;
+  }
+}

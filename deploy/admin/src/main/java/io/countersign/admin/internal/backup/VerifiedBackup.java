@@ -1,0 +1,64 @@
+package io.countersign.admin.internal.backup;
+
+import io.countersign.admin.Listener;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.backup.CopyState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A backup that was proved without restoring it.
+ *
+ * @param record the record by which it was judged
+ * @param opened true if cards decrypted it
+ */
+public record VerifiedBackup(
+    String file,
+    String fileFingerprint,
+    String created,
+    long record,
+    CopyState copy,
+    boolean opened,
+    List<String> shares) {
+
+  /**
+   * Checks that backups are intact and current. With cards, it also checks their shares in memory.
+   */
+  public static List<VerifiedBackup> of(
+      Path home,
+      String name,
+      BackupTrust trust,
+      List<Path> paths,
+      CustodianCards cards,
+      Listener listener)
+      throws IOException, InterruptedException {
+    List<BackupFile> files = BackupFile.read(paths);
+    Ring ring = KnownRing.of(home, name, trust, files, /* formerKeys= */ false, listener).ring();
+    files.forEach(file -> Copies.requireRestorable(ring, file, trust.partial()));
+    List<VerifiedBackup> results = new ArrayList<>();
+    for (Map.Entry<BackupFile, KeyPieces> one : cards.pieces(files).entrySet()) {
+      BackupFile file = one.getKey();
+      Custody.Copy copy = Copies.requireRestorable(ring, file, trust.partial());
+      List<String> shares = List.of();
+      if (!cards.isEmpty()) {
+        ShareCheck check = new ShareCheck();
+        file.open(one.getValue().key(), content -> Archive.read(content, check));
+        shares = check.require(copy.party(), CopyState.usableKeys(ring, copy));
+      }
+      results.add(
+          new VerifiedBackup(
+              file.path().toString(),
+              file.fingerprint(),
+              file.header().time().toString(),
+              ring.sequence(),
+              CopyState.of(ring, copy),
+              !cards.isEmpty(),
+              shares));
+    }
+    return results;
+  }
+}

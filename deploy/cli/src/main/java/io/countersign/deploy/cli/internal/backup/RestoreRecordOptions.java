@@ -1,0 +1,32 @@
+package io.countersign.deploy.cli.internal.backup;
+
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.backup.RestoreRecord;
+import io.countersign.admin.internal.backup.Ticket;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of the record that lists restores. */
+final class RestoreRecordOptions {
+  @Mixin private ChangeOptions change = new ChangeOptions();
+
+  @Option(
+      names = "--no-refresh",
+      description = "Keep the shares, and with them the other devices' backups.")
+  private boolean noRefresh;
+
+  Listener listener(RingOptions options) {
+    return change.confirmation().listener(options.isNonInteractive());
+  }
+
+  /** Has the record signed, and returns the exit code. */
+  int sign(RingOptions options, List<Ticket> tickets) throws IOException, InterruptedException {
+    return options.report(
+        RestoreRecord.sign(
+            options.existing(), change.settings(), listener(options), tickets, !noRefresh));
+  }
+}
