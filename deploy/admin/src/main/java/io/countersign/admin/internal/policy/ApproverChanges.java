@@ -39,7 +39,12 @@ public final class ApproverChanges {
       List<String> keys,
       Optional<String> title,
       Optional<String> localClass,
-      Optional<Hosting> machine) {}
+      Optional<Hosting> machine) {
+    /** Returns the post of a person without a title or class. */
+    public static Post of(List<String> devices, List<String> keys) {
+      return new Post(devices, keys, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+  }
 
   /** The node that hosts a machine's card, and the machine's rules. */
   public record Hosting(String node, List<MachineRule> rules) {}
@@ -57,6 +62,10 @@ public final class ApproverChanges {
   public ApproverChanges withoutRights() {
     withRights = false;
     return this;
+  }
+
+  boolean givesRights() {
+    return withRights;
   }
 
   /** Returns true if the ring has this card under this name. */

@@ -11,14 +11,14 @@ import java.util.Map;
 /**
  * The difference between two guard policies, in the words of the options of {@code admin guard}.
  */
-public final class GuardChangeText {
+final class GuardChangeText {
   private GuardChangeText() {}
 
   /**
    * Lists the settings that differ, then the conditions that can erase a device afterwards. Empty
    * if none differs.
    */
-  public static List<String> lines(GuardPolicy old, GuardPolicy next) {
+  static List<String> lines(GuardPolicy old, GuardPolicy next) {
     Map<String, String> before = settings(old);
     List<String> lines = new ArrayList<>();
     settings(next)

@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.policy;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.deploy.client.Requests;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -17,16 +18,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The X.509 certificates that the admin key issues to members. */
 public final class MemberCertificates {
   private MemberCertificates() {}
 
-  /**
-   * Requests certificates together, and returns them in PEM by member. The caller stores them, and
-   * then has the updater forget the requests.
-   */
-  public static Map<String, Octets> obtain(RingUpdater updater, List<MemberCertificate> wanted)
+  /** Returns the signed certificates in PEM, by member. */
+  private static Map<String, Octets> obtain(RingUpdater updater, List<MemberCertificate> wanted)
       throws IOException, InterruptedException {
     List<Requests.Wish> requests = new ArrayList<>();
     for (MemberCertificate certificate : wanted) {
@@ -49,7 +48,7 @@ public final class MemberCertificates {
     return byMember;
   }
 
-  public static MemberCertificate derive(Ring ring, String member) {
+  private static MemberCertificate derive(Ring ring, String member) {
     try {
       return MemberCertificate.of(ring, member);
     } catch (EvidenceException e) {
@@ -57,7 +56,7 @@ public final class MemberCertificates {
     }
   }
 
-  public static boolean isSigned(Octets pem, MemberCertificate wanted, Ring ring) {
+  private static boolean isSigned(Octets pem, MemberCertificate wanted, Ring ring) {
     try {
       X509Certificate found =
           (X509Certificate)
@@ -68,5 +67,31 @@ public final class MemberCertificates {
     } catch (GeneralSecurityException other) {
       return false;
     }
+  }
+
+  /** Requests the members' certificates together, and writes those that the files lack. */
+  public static void issue(RingUpdater updater, Map<String, OutputFile> outputs)
+      throws IOException, InterruptedException {
+    List<MemberCertificate> missing = new ArrayList<>();
+    for (Map.Entry<String, OutputFile> output : outputs.entrySet()) {
+      MemberCertificate certificate = derive(updater.ring(), output.getKey());
+      if (output
+          .getValue()
+          .content()
+          .filter(pem -> isSigned(pem, certificate, updater.ring()))
+          .isEmpty()) {
+        output.getValue().requireReplaceable(other -> false);
+        missing.add(certificate);
+      }
+    }
+    for (Map.Entry<String, Octets> issued : obtain(updater, missing).entrySet()) {
+      Objects.requireNonNull(outputs.get(issued.getKey())).write(issued.getValue());
+    }
+    updater.signatures().forgetObtained();
+    Map<String, String> written = new LinkedHashMap<>();
+    outputs.forEach((member, file) -> written.put(member, file.toString()));
+    written.forEach(
+        (member, file) -> updater.progress("the certificate of " + member + " is in " + file));
+    updater.report("certificates", written);
   }
 }

@@ -4,15 +4,11 @@ import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
 
 /** The changes of {@code admin add-agent} and {@code admin replace-card}, with their defaults. */
 public final class PersonChange {
-  private static final Duration VALIDITY = Duration.ofDays(825);
 
   private PersonChange() {}
 
@@ -23,14 +19,12 @@ public final class PersonChange {
    * @param keys empty for all keys
    */
   public static RingChange enrol(Ring ring, EnrolmentFile file, String device, List<String> keys) {
-    Instant until = Clock.systemUTC().instant().plus(VALIDITY).truncatedTo(ChronoUnit.DAYS);
+    Instant until = CardEnrolment.until(Clock.systemUTC().instant(), CardEnrolment.VALIDITY);
     ApproverChanges changes = new ApproverChanges(ring);
     if (ring.agent(file.name()).isPresent()) {
       return changes.replaceCard(file, until).change();
     }
-    ApproverChanges.Post post =
-        new ApproverChanges.Post(
-            List.of(device), keys, Optional.empty(), Optional.empty(), Optional.empty());
+    ApproverChanges.Post post = ApproverChanges.Post.of(List.of(device), keys);
     return changes.add(List.of(file), post, until).change();
   }
 }

@@ -1,5 +1,7 @@
 package io.countersign.admin.internal.renewal;
 
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -178,5 +180,19 @@ public final class RingRenewal {
         .map(Map.Entry::getKey)
         .filter(agent -> !ring.revokes(ring.agent(agent).orElseThrow()))
         .toList();
+  }
+
+  /** Extends all cards and certificates of a ring. */
+  public static ChangeResult apply(RingUpdater updater, Instant now, int days)
+      throws IOException, InterruptedException {
+    RingRenewal renewal =
+        prepare(
+            updater.ring(),
+            new LocalParties(updater.folder()),
+            updater.session().keys().records().path(),
+            now,
+            days);
+    return updater.apply(
+        renewal::of, "all cards and certificates last until " + renewal.until() + " or longer");
   }
 }

@@ -1,4 +1,7 @@
-/** Changes to the policy of a crypto service. */
+/**
+ * What the ring's record decides for a crypto service: its policy, its engines and the export of
+ * its keys.
+ */
 @NullMarked
 package io.countersign.admin.internal.servicepolicy;
 

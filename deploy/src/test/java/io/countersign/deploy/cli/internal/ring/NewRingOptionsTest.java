@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.policy.GuardChange;
 import io.countersign.admin.internal.ring.RingWarnings;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.TestRing;
@@ -95,8 +96,8 @@ class NewRingOptionsTest {
     assertThat(guard("--erase-after", "NEVER").consequences(ring, List.of())).isEmpty();
   }
 
-  private static GuardOptions guard(String... words) {
-    return CommandLine.populateCommand(new GuardOptions(), words);
+  private static GuardChange guard(String... words) {
+    return CommandLine.populateCommand(new GuardOptions(), words).change();
   }
 
   @Test

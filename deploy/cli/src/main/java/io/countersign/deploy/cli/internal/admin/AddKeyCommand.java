@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.admin;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.KeyDealing;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.key.KeyAddition;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.ceremony.PlanFile;
@@ -14,10 +15,8 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.UnlockOption;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
-import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Purposes;
-import io.countersign.protocol.evidence.RingChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -94,9 +93,12 @@ final class AddKeyCommand implements Callable<Integer> {
         return ExitCode.DONE.code();
       }
       if (PlanFile.isOfOneCeremony(file)) {
-        return options.report(add(FurtherKeys.ofTranscript(file), updater));
+        return options.report(
+            new KeyAddition(unlock.mode()).add(FurtherKeys.ofTranscript(file), updater));
       }
-      return options.report(add(new KeyDealing(updater, further, file), updater));
+      return options.report(
+          new KeyAddition(unlock.mode())
+              .add(new KeyDealing(updater, further, file), updater, this::dealt));
     }
   }
 
@@ -109,32 +111,12 @@ final class AddKeyCommand implements Callable<Integer> {
               + " docs/administration.md");
     }
     try (RingUpdater updater = admin.open(options)) {
-      return add(KeyDealing.ofPurpose(updater, options.home(), file.toString(), wanted), updater);
+      return new KeyAddition(unlock.mode())
+          .add(
+              KeyDealing.ofPurpose(updater, options.home(), file.toString(), wanted),
+              updater,
+              this::dealt);
     }
-  }
-
-  private ChangeResult add(KeyDealing dealing, RingUpdater updater)
-      throws IOException, InterruptedException {
-    Optional<List<String>> added = dealing.added();
-    return dealing.endWith(
-        added.isPresent()
-            ? updater.apply(RingChange::of, done(added.get()))
-            : add(dealing.deal(this::dealt), updater));
-  }
-
-  private ChangeResult add(Outcome made, RingUpdater updater)
-      throws IOException, InterruptedException {
-    for (Outcome.FurtherKey key : made.further()) {
-      KeyDealing.requireVersion(key.record().name(), key.record().purposes(), updater);
-    }
-    Session session = updater.session();
-    return updater.apply(
-        ring -> change(made, session),
-        done(made.further().stream().map(key -> key.record().name()).toList()));
-  }
-
-  private static String done(List<String> keys) {
-    return "added keys: " + String.join(", ", keys);
   }
 
   private void dealt(Path transcript) {
@@ -143,13 +125,5 @@ final class AddKeyCommand implements Callable<Integer> {
             + " with "
             + Shell.line("countersign", "admin", "add-key", transcript.toString())
             + unlock.mode().map(mode -> " --unlock " + mode).orElse(""));
-  }
-
-  private RingChange change(Outcome made, Session session) {
-    RingChange change = RingChange.of(session.ring());
-    for (String key : KeyDealing.addTo(change, made, session)) {
-      change = unlock.addTo(change, key);
-    }
-    return change;
   }
 }

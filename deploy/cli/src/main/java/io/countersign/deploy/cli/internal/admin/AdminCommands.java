@@ -2,7 +2,10 @@ package io.countersign.deploy.cli.internal.admin;
 
 import io.countersign.admin.internal.change.RecordDelivery;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.history.RecordSummary;
+import io.countersign.admin.internal.key.KeyDeletion;
 import io.countersign.admin.internal.policy.Changes;
+import io.countersign.admin.internal.policy.MemberRights;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -42,8 +45,6 @@ import io.countersign.deploy.cli.internal.software.SoftwareCommand;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.Jws;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.time.internal.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,10 +52,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -127,10 +125,7 @@ public final class AdminCommands {
       @Parameters(paramLabel = "NAME", description = "The party or approver to revoke.")
           String name)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = admin.open(options).revoking()) {
-      return options.report(
-          updater.apply(ring -> Changes.revoke(ring, name), name + " is revoked"));
-    }
+    return admin.run(options, updater -> MemberRights.revoke(updater, name));
   }
 
   @Command(
@@ -163,9 +158,8 @@ public final class AdminCommands {
     }
     List<String> whose = agents == null ? List.of() : agents;
     Instant until = clock.instant().plus(validity).truncatedTo(ChronoUnit.DAYS);
-    return changed(
+    return admin.apply(
         options,
-        admin,
         ring -> Changes.extend(ring, whose, until),
         "cards of "
             + (whose.isEmpty() ? "all agents" : String.join(", ", whose))
@@ -193,12 +187,7 @@ public final class AdminCommands {
           @Nullable List<String> devices)
       throws IOException, InterruptedException {
     List<String> whose = devices == null ? List.of() : devices;
-    return changed(
-        options,
-        admin,
-        ring -> guard.consequences(ring, whose),
-        ring -> guard.of(ring, whose),
-        "guards of " + (whose.isEmpty() ? "all devices" : String.join(", ", whose)) + " changed");
+    return admin.run(options, updater -> guard.change().apply(updater, whose));
   }
 
   @Command(
@@ -218,24 +207,7 @@ public final class AdminCommands {
               description = "The key to delete. The admin key (swa) cannot be deleted.")
           String name)
       throws IOException, InterruptedException {
-    return changed(
-        options,
-        admin,
-        ring -> deletion(ring, name),
-        ring -> Changes.deleteKey(ring, name),
-        "key " + name + " is deleted");
-  }
-
-  /**
-   * Returns the warning to confirm before deleting a key. It is empty if the key cannot be deleted,
-   * since the change itself then reports why.
-   */
-  private static List<String> deletion(Ring ring, String name) {
-    return name.equals(RingRecord.SWA) || ring.key(name).filter(key -> !key.deleted()).isEmpty()
-        ? List.of()
-        : List.of(
-            "This deletes key %s of ring %s permanently: its devices destroy their shares, and it can never sign again."
-                .formatted(name, ring.name()));
+    return admin.run(options, updater -> KeyDeletion.apply(updater, name));
   }
 
   @Command(
@@ -248,41 +220,11 @@ public final class AdminCommands {
   int record(@Mixin RingOptions options) throws IOException, InterruptedException {
     try (Session session = Session.open(options.existing(), Console::say)) {
       new RecordDelivery(session, options.existing()).fetch();
-      Ring ring = session.ring();
-      List<String> revoked = Changes.revoked(ring);
+      RecordSummary summary = RecordSummary.of(session.ring());
       if (options.json()) {
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("ring", ring.name());
-        result.put("record", ring.sequence());
-        result.put("hash", ring.hash().hex());
-        result.put("revoked", revoked);
-        Map<String, String> expiries = new LinkedHashMap<>();
-        ring.parties()
-            .forEach(p -> expiries.put(p.name(), p.tls().getNotAfter().toInstant().toString()));
-        result.put("certificates", expiries);
-        Map<String, String> cards = new LinkedHashMap<>();
-        ring.record()
-            .cards()
-            .forEach((agent, end) -> cards.put(agent, Instant.ofEpochSecond(end).toString()));
-        result.put("cards", cards);
-        Console.json(result);
+        Console.json(summary);
       } else {
-        Console.print("ring %s, record %d".formatted(ring.name(), ring.sequence()));
-        Console.print("  hash     " + ring.hash().hex());
-        Console.print("  revoked  " + (revoked.isEmpty() ? "nobody" : String.join(", ", revoked)));
-        ring.parties().stream()
-            .filter(p -> !p.revoked())
-            .forEach(
-                p ->
-                    Console.print(
-                        "  %-16s certificate until %s"
-                            .formatted(p.name(), p.tls().getNotAfter().toInstant())));
-        ring.record()
-            .cards()
-            .forEach(
-                (agent, end) ->
-                    Console.print(
-                        "  %-16s card until %s".formatted(agent, Instant.ofEpochSecond(end))));
+        summary.lines().forEach(Console::print);
       }
     }
     return ExitCode.DONE.code();
@@ -316,9 +258,7 @@ public final class AdminCommands {
       throw new CommandFailure(ExitCode.LOCAL, "give either record files or --promised");
     }
     if (files == null) {
-      try (RingUpdater updater = admin.open(options)) {
-        return options.report(updater.finishPromised());
-      }
+      return admin.run(options, RingUpdater::finishPromised);
     }
     try (Session session = Session.open(options.existing(), Console::say)) {
       RecordDelivery delivery = new RecordDelivery(session, options.existing());
@@ -329,28 +269,5 @@ public final class AdminCommands {
           "record %d of ring %s".formatted(session.ring().sequence(), session.ring().name()));
     }
     return ExitCode.DONE.code();
-  }
-
-  private int changed(
-      RingOptions options, ChangeOptions admin, RingUpdater.Change change, String done)
-      throws IOException, InterruptedException {
-    return changed(options, admin, ring -> List.of(), change, done);
-  }
-
-  /**
-   * Applies a change and returns the exit code.
-   *
-   * @param consequences warnings to confirm first
-   */
-  private int changed(
-      RingOptions options,
-      ChangeOptions admin,
-      Function<Ring, List<String>> consequences,
-      RingUpdater.Change change,
-      String done)
-      throws IOException, InterruptedException {
-    try (RingUpdater updater = admin.open(options)) {
-      return options.report(updater.apply(change, consequences.apply(updater.ring()), done));
-    }
   }
 }

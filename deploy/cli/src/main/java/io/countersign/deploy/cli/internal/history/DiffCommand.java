@@ -1,15 +1,12 @@
 package io.countersign.deploy.cli.internal.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.countersign.admin.internal.inbox.PolicyTexts;
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.internal.history.RecordComparison;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.inbox.ApproverOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.Change;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
-import io.countersign.deploy.review.internal.PolicyReview;
-import io.countersign.protocol.evidence.Configuration;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -55,30 +52,20 @@ public final class DiffCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    return options.records((records, texts) -> show(Revision.replay(records), texts));
+    return options.records(
+        (records, texts) ->
+            show(RecordComparison.of(records.genesis(), records.texts(), texts, from, to)));
   }
 
-  private int show(List<Revision> revisions, PolicyTexts texts) throws InterruptedException {
-    int newest = revisions.size() - 1;
-    int first = from == null ? Math.max(0, newest - 1) : from;
-    int last = to == null ? newest : to;
-    if (first < 0 || first > last || last > newest) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "give record numbers from 0 to " + newest + ", the earlier first: see admin history");
-    }
-    Configuration before = revisions.get(first).configuration();
-    Configuration after = revisions.get(last).configuration();
-    ConfigurationDiff diff = ConfigurationDiff.between(before, after);
-    PolicyReview review =
-        PolicyReview.between(before.policy().services(), after.policy().services());
-    List<String> policies = review.lines(texts.neededBy(review));
+  private int show(RecordComparison compared) {
+    ConfigurationDiff diff = compared.diff();
+    List<String> policies = compared.policies();
     if (options.json()) {
-      Console.json(new Result(first, last, diff.changes(), policies));
+      Console.json(new Result(compared.from(), compared.to(), diff.changes(), policies));
     } else {
       Console.say(
           (diff.changes().isEmpty() ? "nothing changed" : "changes")
-              + " from record %s to record %s".formatted(first, last));
+              + " from record %s to record %s".formatted(compared.from(), compared.to()));
       diff.lines().forEach(Console::print);
       policies.forEach(Console::print);
     }

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.policy.ApproverChanges;
+import io.countersign.admin.internal.policy.CardEnrolment;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -9,7 +10,6 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.RulesFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -118,8 +118,8 @@ public final class AddAgentCommand implements Callable<Integer> {
             .forEach(leaving::add);
       }
       ApproverChanges changes = new ApproverChanges(ring).revoke(leaving);
-      RingChange made =
-          (noKey ? changes.withoutRights() : changes).add(files, post, until).change();
+      CardEnrolment cards =
+          CardEnrolment.adding(noKey ? changes.withoutRights() : changes, files, post, until);
       node.ifPresent(
           host ->
               updater.whenSigned(
@@ -127,14 +127,7 @@ public final class AddAgentCommand implements Callable<Integer> {
                       Console.say(
                           "next, where %s runs: countersign node configure %s --card FILE --pin-file FILE"
                               .formatted(host, host))));
-      return options.report(
-          enrolment.enrol(
-              updater,
-              options,
-              paths,
-              files,
-              made,
-              String.join(", ", names) + (noKey ? " can be named for a key" : " can approve")));
+      return options.report(enrolment.enrol(updater, options, paths, cards));
     }
   }
 

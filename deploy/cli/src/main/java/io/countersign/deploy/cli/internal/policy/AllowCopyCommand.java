@@ -3,19 +3,16 @@ package io.countersign.deploy.cli.internal.policy;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.host.HeldKeyNodes;
 import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.policy.HeldKeyCopy;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Delegations;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,20 +49,7 @@ public final class AllowCopyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (RingUpdater updater = change.open(options)) {
-      Ring ring = updater.ring();
-      Names.approver(ring, name);
-      Names.party(ring, Role.AGENTS, node);
-      Delegations now = ring.policy().delegations();
-      if (now.nodesOf(name).isEmpty() || now.role(name).isPresent()) {
-        throw Names.refused(name + " has no server-held card, so there is nothing to copy");
-      }
-      List<String> nodes =
-          Stream.concat(now.nodesOf(name).stream(), Stream.of(node)).distinct().toList();
-      Delegations wanted =
-          now.with(new Delegations.Held(name, nodes))
-              .with(new Delegations.Service(node, service(now)));
-      RingChange made = RingChange.of(ring);
-      made.policy(policy -> policy.delegations(before -> wanted));
+      RingChange made = HeldKeyCopy.allow(updater.ring(), name, node, this::service);
       return options.report(
           updater.apply(
               current -> made, "%s can run 'countersign card copy --to %s'".formatted(name, node)));

@@ -1,19 +1,12 @@
 package io.countersign.deploy.cli.internal.policy;
 
-import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.policy.MemberCertificates;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.internal.MemberCertificate;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,33 +49,8 @@ public final class CertificateCommand implements Callable<Integer> {
     OutputFile file =
         OutputFile.of(output, OutputFile.Existing.forced(force), List.of())
             .apartFromJson(options.json());
-    return change.run(options, updater -> updater.run(() -> issue(updater, Map.of(name, file))));
-  }
-
-  /** Requests the members' certificates together, and writes those that the files lack. */
-  static void issue(RingUpdater updater, Map<String, OutputFile> outputs)
-      throws IOException, InterruptedException {
-    List<MemberCertificate> missing = new ArrayList<>();
-    for (Map.Entry<String, OutputFile> output : outputs.entrySet()) {
-      MemberCertificate certificate = MemberCertificates.derive(updater.ring(), output.getKey());
-      if (output
-          .getValue()
-          .content()
-          .filter(pem -> MemberCertificates.isSigned(pem, certificate, updater.ring()))
-          .isEmpty()) {
-        output.getValue().requireReplaceable(other -> false);
-        missing.add(certificate);
-      }
-    }
-    for (Map.Entry<String, Octets> issued :
-        MemberCertificates.obtain(updater, missing).entrySet()) {
-      Objects.requireNonNull(outputs.get(issued.getKey())).write(issued.getValue());
-    }
-    updater.signatures().forgetObtained();
-    Map<String, String> written = new LinkedHashMap<>();
-    outputs.forEach((member, file) -> written.put(member, file.toString()));
-    written.forEach(
-        (member, file) -> Console.say("the certificate of " + member + " is in " + file));
-    updater.report("certificates", written);
+    return change.run(
+        options,
+        updater -> updater.run(() -> MemberCertificates.issue(updater, Map.of(name, file))));
   }
 }

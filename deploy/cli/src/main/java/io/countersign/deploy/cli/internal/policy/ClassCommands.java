@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.policy;
 
-import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -56,14 +55,11 @@ public final class ClassCommands {
               description = "The only keys that members may approve for; never the admin key.")
           List<String> keys)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = change.open(options)) {
-      return options.report(
-          updater.apply(
-              ring ->
-                  PolicyChanges.addClass(
-                      ring, new AccessPolicy.LocalClass(name, device, quorum, keys)),
-              device + " manages the class " + name));
-    }
+    return change.apply(
+        options,
+        ring ->
+            PolicyChanges.addClass(ring, new AccessPolicy.LocalClass(name, device, quorum, keys)),
+        device + " manages the class " + name);
   }
 
   @Command(
@@ -79,11 +75,9 @@ public final class ClassCommands {
       @Mixin ChangeOptions change,
       @Parameters(paramLabel = "NAME", description = "The class.") String name)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = change.open(options)) {
-      return options.report(
-          updater.apply(
-              ring -> PolicyChanges.removeClass(ring, name),
-              "there is no class '" + Name.printable(name) + "'"));
-    }
+    return change.apply(
+        options,
+        ring -> PolicyChanges.removeClass(ring, name),
+        "there is no class '" + Name.printable(name) + "'");
   }
 }

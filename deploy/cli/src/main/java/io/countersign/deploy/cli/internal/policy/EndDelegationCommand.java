@@ -1,11 +1,8 @@
 package io.countersign.deploy.cli.internal.policy;
 
-import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.session.DelegationIds;
-import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.admin.internal.policy.MemberRights;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.protocol.evidence.RingChange;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -31,18 +28,6 @@ public final class EndDelegationCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (RingUpdater updater = change.open(options).revoking()) {
-      String whole =
-          id.matches("[0-9a-f]{64}")
-              ? id
-              : DelegationIds.one(id, updater.session().api().delegations(), DelegationView::id)
-                  .id();
-      return options.report(
-          updater.apply(
-              ring ->
-                  RingChange.of(ring)
-                      .policy(policy -> policy.delegations(all -> all.revoke(whole))),
-              "delegation " + whole + " is revoked"));
-    }
+    return change.run(options, updater -> MemberRights.revokeDelegation(updater, id));
   }
 }

@@ -1,15 +1,9 @@
 package io.countersign.deploy.cli.internal.policy;
 
-import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.policy.Names;
+import io.countersign.admin.internal.servicepolicy.EngineChanges;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.Services;
 import java.io.IOException;
-import java.util.List;
-import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,22 +54,8 @@ public final class EngineCommands {
               description = "The domain, if the ring has several.")
           String domain)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = change.open(options)) {
-      Services.Engine engine =
-          new Services.Engine(
-              name,
-              Names.domain(updater.ring(), domain).name(),
-              kind,
-              fingerprint.strip().toLowerCase(Locale.ROOT),
-              false);
-      if (updater.ring().services().engine(name).filter(old -> !old.equals(engine)).isPresent()) {
-        throw Names.refused("the ring has or had another engine " + name + ": choose another name");
-      }
-      return options.report(
-          updater.apply(
-              ring -> put(ring, engine),
-              "the domain " + engine.domain() + " has the engine " + name));
-    }
+    return change.run(
+        options, updater -> EngineChanges.add(updater, name, domain, kind, fingerprint));
   }
 
   @Command(
@@ -92,18 +72,6 @@ public final class EngineCommands {
       @Mixin ChangeOptions change,
       @Parameters(paramLabel = "NAME", description = "The engine.") String name)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = change.open(options)) {
-      Services all = updater.ring().services();
-      List<String> known = all.engines().stream().map(Services.Engine::name).toList();
-      Services.Engine engine =
-          all.engine(Names.one(updater.ring(), "engine", name, known)).orElseThrow();
-      return options.report(
-          updater.apply(
-              ring -> put(ring, engine.removedNow()), "the engine " + name + " is removed"));
-    }
-  }
-
-  private static RingChange put(Ring ring, Services.Engine engine) {
-    return RingChange.of(ring).policy(policy -> policy.services(all -> all.with(engine)));
+    return change.run(options, updater -> EngineChanges.remove(updater, name));
   }
 }

@@ -3,25 +3,23 @@ package io.countersign.deploy.cli.internal.policy;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.admin.internal.policy.ApproverChanges;
+import io.countersign.admin.internal.policy.CardEnrolment;
+import io.countersign.admin.internal.policy.MemberCertificates;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
 import io.countersign.deploy.config.internal.EnrolmentFile;
-import io.countersign.protocol.evidence.RingChange;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -30,7 +28,6 @@ import picocli.CommandLine.Option;
  * The options of commands that enrol cards: who vouches for them, their validity, and certificates.
  */
 final class EnrolmentOptions {
-  private static final int DAYS_MAX = 36_500;
 
   @Option(
       names = "--words",
@@ -62,39 +59,24 @@ final class EnrolmentOptions {
 
   /** Returns when a new card expires. */
   Instant until(Instant now) {
-    if (validity.toDays() < 1 || validity.toDays() > DAYS_MAX) {
-      throw Names.mistake("--days must be from 1 to " + DAYS_MAX + " days");
-    }
-    return now.plus(validity).truncatedTo(ChronoUnit.DAYS);
+    return CardEnrolment.until(now, validity);
   }
 
   /**
    * Confirms the enrolments, applies the change that contains them, and gets their certificates.
-   *
-   * @return the exit code
    */
   ChangeResult enrol(
-      RingUpdater updater,
-      RingOptions options,
-      List<Path> paths,
-      List<EnrolmentFile> files,
-      RingChange change,
-      String done)
+      RingUpdater updater, RingOptions options, List<Path> paths, CardEnrolment cards)
       throws IOException, InterruptedException {
     Map<String, OutputFile> outputs = new LinkedHashMap<>();
     if (certificates.isPresent()) {
       Files.createDirectories(certificates.get());
-      for (EnrolmentFile file : files) {
+      for (EnrolmentFile file : cards.files()) {
         String output = certificates.get().resolve(file.name() + ".pem").toString();
         outputs.put(file.name(), OutputFile.of(output, OutputFile.Existing.REPLACE, paths));
       }
     }
     BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());
-    for (EnrolmentFile file : files) {
-      if (!ApproverChanges.isEnrolled(updater.ring(), file)) {
-        confirm(file, answers);
-      }
-    }
     updater.whenActive(
         () -> {
           if (outputs.isEmpty()) {
@@ -102,10 +84,10 @@ final class EnrolmentOptions {
                 "for an X.509 certificate under the admin key, run 'countersign admin certificate"
                     + " NAME --output NAME.pem'");
           } else {
-            CertificateCommand.issue(updater, outputs);
+            MemberCertificates.issue(updater, outputs);
           }
         });
-    return updater.apply(ring -> change, done);
+    return cards.apply(updater, file -> confirm(file, answers));
   }
 
   /**
@@ -114,11 +96,7 @@ final class EnrolmentOptions {
    */
   void confirm(EnrolmentFile file, BufferedReader answers) throws IOException {
     if (!words.isEmpty()) {
-      if (words.stream().map(EnrolmentOptions::plain).noneMatch(plain(file.words())::equals)) {
-        throw Names.refused(
-            "the enrolment of %s does not have the words given, so it may be someone else's card: have them read the words of 'countersign card show' again"
-                .formatted(file.name()));
-      }
+      CardEnrolment.requireWords(file, words);
       return;
     }
     Console.say("The enrolment of %s has the words: %s".formatted(file.name(), file.words()));
@@ -130,9 +108,5 @@ final class EnrolmentOptions {
           "the enrolment of %s is not confirmed, so nothing was changed: answer yes, or give --words or --accept-enrolments"
               .formatted(file.name()));
     }
-  }
-
-  private static String plain(String text) {
-    return text.toLowerCase(Locale.ROOT).replaceAll("[\\s,]+", " ").strip();
   }
 }

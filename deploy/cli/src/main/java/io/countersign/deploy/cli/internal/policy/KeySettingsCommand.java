@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.policy.Names;
+import io.countersign.admin.internal.policy.Overview;
 import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
@@ -61,9 +62,8 @@ public final class KeySettingsCommand implements Callable<Integer> {
         new PolicyChanges.Settings(selfApproval, veto, chained, ownerConsent);
     try (RingUpdater updater = change.open(options)) {
       if (wanted.isEmpty() && unlock.mode().isEmpty()) {
-        Overview.of(updater.ring())
-            .onlyKey(Names.key(updater.ring(), key).name())
-            .print(options.json());
+        MembersCommand.print(
+            Overview.of(updater.ring()).onlyKey(Names.key(updater.ring(), key).name()), options);
         return ExitCode.DONE.code();
       }
       return options.report(

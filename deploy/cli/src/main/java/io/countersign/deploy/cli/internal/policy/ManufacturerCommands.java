@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.policy;
 
-import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
@@ -67,12 +66,10 @@ public final class ManufacturerCommands {
     }
     AccessPolicy.Manufacturer entry =
         new AccessPolicy.Manufacturer(name, read.get(0).hex(), models(cards), models(devices));
-    try (RingUpdater updater = change.open(options)) {
-      return options.report(
-          updater.apply(
-              ring -> PolicyChanges.addManufacturer(ring, entry),
-              "manufacturer " + name + " is approved"));
-    }
+    return change.apply(
+        options,
+        ring -> PolicyChanges.addManufacturer(ring, entry),
+        "manufacturer " + name + " is approved");
   }
 
   @Command(
@@ -89,12 +86,10 @@ public final class ManufacturerCommands {
       @Mixin ChangeOptions change,
       @Parameters(paramLabel = "NAME", description = "The manufacturer.") String name)
       throws IOException, InterruptedException {
-    try (RingUpdater updater = change.open(options)) {
-      return options.report(
-          updater.apply(
-              ring -> PolicyChanges.removeManufacturer(ring, name),
-              "there is no manufacturer '" + Name.printable(name) + "'"));
-    }
+    return change.apply(
+        options,
+        ring -> PolicyChanges.removeManufacturer(ring, name),
+        "there is no manufacturer '" + Name.printable(name) + "'");
   }
 
   private static List<AccessPolicy.Model> models(@Nullable List<String> typed) {

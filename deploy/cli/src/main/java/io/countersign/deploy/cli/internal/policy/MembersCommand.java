@@ -1,9 +1,13 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.admin.internal.policy.Overview;
+import io.countersign.admin.internal.policy.OverviewText;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.review.internal.SafeText;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -25,8 +29,16 @@ public final class MembersCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (Session session = Session.open(options.existing())) {
       RecordSync.fetch(session);
-      Overview.of(session.ring()).print(options.json());
+      print(Overview.of(session.ring()), options);
     }
     return ExitCode.DONE.code();
+  }
+
+  static void print(Overview overview, RingOptions options) {
+    if (options.json()) {
+      Console.json(overview);
+    } else {
+      OverviewText.lines(overview).forEach(line -> Console.print(SafeText.line(line)));
+    }
   }
 }

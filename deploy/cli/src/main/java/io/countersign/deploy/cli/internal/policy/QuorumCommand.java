@@ -1,8 +1,6 @@
 package io.countersign.deploy.cli.internal.policy;
 
-import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.policy.Names;
-import io.countersign.admin.internal.policy.PolicyChanges;
+import io.countersign.admin.internal.policy.MemberRights;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import java.io.IOException;
@@ -42,13 +40,6 @@ public final class QuorumCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (RingUpdater updater = change.open(options)) {
-      return options.report(
-          updater.apply(
-              ring -> PolicyChanges.quorum(ring, key, quorum, devices),
-              "key %s needs %d approvals at %s"
-                  .formatted(
-                      key, quorum, devices.isEmpty() ? "each device" : Names.listed(devices))));
-    }
+    return change.run(options, updater -> MemberRights.setQuorum(updater, key, quorum, devices));
   }
 }

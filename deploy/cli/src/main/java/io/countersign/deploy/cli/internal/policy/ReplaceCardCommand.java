@@ -1,11 +1,9 @@
 package io.countersign.deploy.cli.internal.policy;
 
-import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.policy.ApproverChanges;
+import io.countersign.admin.internal.policy.CardEnrolment;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.internal.EnrolmentFile;
-import io.countersign.protocol.evidence.RingChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -42,16 +40,10 @@ public final class ReplaceCardCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Instant until = enrolment.until(Clock.systemUTC().instant());
     EnrolmentFile file = EnrolmentFile.read(path);
-    try (RingUpdater updater = change.open(options).revoking()) {
-      RingChange made = new ApproverChanges(updater.ring()).replaceCard(file, until).change();
-      return options.report(
-          enrolment.enrol(
-              updater,
-              options,
-              List.of(path),
-              List.of(file),
-              made,
-              file.name() + " has the new card"));
-    }
+    return change.run(
+        options,
+        updater ->
+            enrolment.enrol(
+                updater, options, List.of(path), CardEnrolment.replacing(updater, file, until)));
   }
 }

@@ -2,12 +2,13 @@ package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.policy.ApproverChanges;
+import io.countersign.admin.internal.policy.MemberRights;
 import io.countersign.admin.internal.policy.Names;
+import io.countersign.admin.internal.policy.Overview;
 import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class RightsCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (RingUpdater updater = change.open(options).revoking()) {
       boolean forApprover = !devices.isEmpty() || title.isPresent() || localClass.isPresent();
-      boolean isRequester = isRequester(updater.ring());
+      boolean isRequester = MemberRights.isRequester(updater.ring(), name);
       if (isRequester ? forApprover : person.isPresent()) {
         throw Names.mistake(
             isRequester
@@ -78,7 +79,7 @@ public final class RightsCommand implements Callable<Integer> {
                 : name + " is an approver: --person is for requesters");
       }
       if (keys.isEmpty() && !forApprover && person.isEmpty()) {
-        Overview.of(updater.ring()).only(name).print(options.json());
+        MembersCommand.print(Overview.of(updater.ring()).only(name), options);
         return ExitCode.DONE.code();
       }
       ApproverChanges.Post post =
@@ -91,11 +92,5 @@ public final class RightsCommand implements Callable<Integer> {
                       : new ApproverChanges(ring).rights(name, post).change(),
               name + " has these rights"));
     }
-  }
-
-  private boolean isRequester(Ring ring) {
-    List<String> known = new ArrayList<>(ring.record().cards().keySet());
-    ring.submitters().forEach(party -> known.add(party.name()));
-    return ring.agent(Names.one(ring, "approver or requester", name, known)).isEmpty();
   }
 }

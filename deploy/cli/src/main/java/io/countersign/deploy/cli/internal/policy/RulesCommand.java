@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.Overview;
 import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
@@ -46,7 +47,7 @@ public final class RulesCommand implements Callable<Integer> {
     try (RingUpdater updater = change.open(options)) {
       if (rules.isEmpty()) {
         PolicyChanges.requireMachine(updater.ring(), machine);
-        Overview.of(updater.ring()).only(machine).print(options.json());
+        MembersCommand.print(Overview.of(updater.ring()).only(machine), options);
         return ExitCode.DONE.code();
       }
       return options.report(

@@ -1,8 +1,4 @@
-/**
- * The {@code admin} commands for approvers and the access policy. {@link ApproverChanges} and
- * {@link PolicyChanges} describe each change without I/O; {@link Names} checks what the user typed
- * against the ring.
- */
+/** The commands for approvers and the access policy. */
 @NullMarked
 package io.countersign.deploy.cli.internal.policy;
 

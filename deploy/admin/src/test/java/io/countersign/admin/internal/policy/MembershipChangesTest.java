@@ -1,12 +1,10 @@
-package io.countersign.deploy.cli.internal.policy;
+package io.countersign.admin.internal.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.admin.internal.policy.ApproverChanges;
-import io.countersign.admin.internal.policy.PolicyChanges;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.config.FurtherKeysReader;
 import io.countersign.deploy.config.RulesFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
@@ -20,15 +18,12 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.RecordName;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -36,7 +31,6 @@ import org.assertj.core.api.ThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** The changes behind the admin commands for people, in a ring that three people took over. */
 class MembershipChangesTest {
@@ -80,10 +74,10 @@ class MembershipChangesTest {
     assertThat(change.get().changesNothing()).isTrue();
   }
 
-  private static void fails(ExitCode exit, String reason, ThrowableAssert.ThrowingCallable call) {
+  private static void fails(Reason exit, String reason, ThrowableAssert.ThrowingCallable call) {
     assertThatThrownBy(call)
         .hasMessageContaining(reason)
-        .isInstanceOfSatisfying(CommandFailure.class, e -> assertThat(e.exit()).isEqualTo(exit));
+        .isInstanceOfSatisfying(AdminException.class, e -> assertThat(e.reason()).isEqualTo(exit));
   }
 
   @Test
@@ -133,7 +127,7 @@ class MembershipChangesTest {
     takeOnce(() -> changes().revoke(List.of("cy")).add(List.of(dee), post(ALL), until).change());
 
     assertThat(ring.record().cards()).containsOnlyKeys("ada", "bo", "dee");
-    fails(ExitCode.REFUSED, "cy is revoked", () -> add(post(ALL), team.get(2)));
+    fails(Reason.REFUSED, "cy is revoked", () -> add(post(ALL), team.get(2)));
   }
 
   @Test
@@ -143,7 +137,7 @@ class MembershipChangesTest {
     takeOnce(() -> add(post(List.of("device-2")), dee));
     takeOnce(() -> changes().rights("dee", post(List.of("device-2", "device-3"))).change());
 
-    assertThat(Overview.of(ring).only("dee").lines())
+    assertThat(OverviewText.lines(Overview.of(ring).only("dee")))
         .endsWith("  at device-2: main", "  at device-3: main")
         .hasSize(4);
   }
@@ -151,7 +145,7 @@ class MembershipChangesTest {
   @Test
   void aReplacedCardNeverReturns() {
     EnrolmentFile second = enrol("bo");
-    fails(ExitCode.REFUSED, "replace-card", () -> add(post(ALL), second));
+    fails(Reason.REFUSED, "replace-card", () -> add(post(ALL), second));
     takeOnce(() -> changes().replaceCard(second, until).change());
 
     assertThat(ring.registrations("bo"))
@@ -164,36 +158,34 @@ class MembershipChangesTest {
   void oneCardHasOneNameAndNamesAreDistinct() {
     EnrolmentFile dee = enrol("dee");
     fails(
-        ExitCode.REFUSED,
+        Reason.REFUSED,
         "eve and ada have the same card",
         () -> add(post(ALL), renamed(team.get(0), "eve")));
     fails(
-        ExitCode.REFUSED,
+        Reason.REFUSED,
         "eve and dee have the same card",
         () -> add(post(ALL), dee, renamed(dee, "eve")));
-    fails(ExitCode.LOCAL, "two enrolments", () -> add(post(ALL), dee, dee));
+    fails(Reason.LOCAL, "two enrolments", () -> add(post(ALL), dee, dee));
     breaksRule("b0", add(post(ALL), enrol("b0")));
   }
 
   @Test
   void unknownNamesAreAnsweredWithTheKnownOnes() {
     fails(
-        ExitCode.LOCAL,
-        "no device 'x'; it has device-1",
-        () -> add(post(List.of("x")), team.get(0)));
-    fails(ExitCode.LOCAL, "no key 'x'", () -> add(post(ALL, "x"), team.get(0)));
-    fails(ExitCode.LOCAL, "--device", () -> add(post(List.of()), team.get(0)));
+        Reason.LOCAL, "no device 'x'; it has device-1", () -> add(post(List.of("x")), team.get(0)));
+    fails(Reason.LOCAL, "no key 'x'", () -> add(post(ALL, "x"), team.get(0)));
+    fails(Reason.LOCAL, "--device", () -> add(post(List.of()), team.get(0)));
     fails(
-        ExitCode.LOCAL,
+        Reason.LOCAL,
         "no person 'x'",
         () -> PolicyChanges.requester(ring, TestRing.REQUESTER, List.of(), Optional.of("x")));
-    fails(ExitCode.LOCAL, "is a person", () -> PolicyChanges.rules(ring, "ada", List.of()));
+    fails(Reason.LOCAL, "is a person", () -> PolicyChanges.rules(ring, "ada", List.of()));
   }
 
   @Test
   void aQuorumIsAtLeastTwoAndMustBeReachable() {
     fails(
-        ExitCode.REFUSED,
+        Reason.REFUSED,
         "at least 2",
         () -> PolicyChanges.quorum(ring, TestRing.MAIN, 1, List.of()));
     breaksRule(
@@ -219,7 +211,7 @@ class MembershipChangesTest {
     takeOnce(
         () -> PolicyChanges.requester(ring, TestRing.REQUESTER, List.of(), Optional.of("ada")));
 
-    assertThat(Overview.of(ring).lines())
+    assertThat(OverviewText.lines(Overview.of(ring)))
         .contains("  self-approval off, veto on, chained on, owner-consent off, unlock file")
         .anyMatch(line -> line.startsWith("requester operator, controlled by ada: keys "));
   }
@@ -263,7 +255,7 @@ class MembershipChangesTest {
                     Optional.of(hosting)),
                 robot));
 
-    assertThat(Overview.of(ring).only("robot").lines())
+    assertThat(OverviewText.lines(Overview.of(ring).only("robot")))
         .endsWith(
             "  at device-1: main",
             "  rule: requesters any; keys any but swa; purposes any but admin, grant, unwrap;"
@@ -273,22 +265,5 @@ class MembershipChangesTest {
     Files.writeString(file, "version = 1, rules = [ { keys = [], name = [a], per-hour = 0 } ]");
     assertThatThrownBy(() -> RulesFile.read(file))
         .hasMessageContainingAll("keys of a rule", "name is not a setting", "per-hour");
-  }
-
-  private void confirm(String typed, String... arguments) throws IOException {
-    CommandLine.populateCommand(new EnrolmentOptions(), arguments)
-        .confirm(team.get(0), new BufferedReader(new StringReader(typed)));
-  }
-
-  @Test
-  void anEnrolmentNeedsItsWordsOrAYes() throws IOException {
-    confirm("Yes\n");
-    confirm("", "--words", " " + team.get(0).words().toUpperCase(Locale.ROOT).replace(" ", ",\n"));
-    fails(ExitCode.LOCAL, "not confirmed", () -> confirm(""));
-    fails(ExitCode.LOCAL, "not confirmed", () -> confirm("no\n"));
-    fails(
-        ExitCode.REFUSED,
-        "does not have the words",
-        () -> confirm("yes\n", "--words", team.get(1).words()));
   }
 }

@@ -1,10 +1,8 @@
-package io.countersign.deploy.cli.internal.admin;
+package io.countersign.admin.internal.renewal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.admin.internal.renewal.LocalParties;
-import io.countersign.admin.internal.renewal.RingRenewal;
 import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsIdentity;
@@ -82,16 +80,16 @@ class RingRenewalTest {
     Ring.Party before = ring.party(TestRing.COORDINATOR).orElseThrow();
     X509Certificate sameKey =
         TlsIdentity.fresh("other", LATER, Duration.ofDays(1)).reissue(before.tls(), LATER);
-    assertThatThrownBy(() -> RenewCommand.checkReplacement(before, sameKey, true))
+    assertThatThrownBy(() -> PartyRenewal.checkReplacement(before, sameKey, true))
         .hasMessageContaining("for the stolen key");
 
     X509Certificate wrong = TestRing.freshCertificate(before.name());
-    RenewCommand.checkReplacement(before, wrong, false);
+    PartyRenewal.checkReplacement(before, wrong, false);
     MADE.take(ring, RingChange.of(ring).renew(before.name(), wrong, true));
 
     assertThatThrownBy(
             () ->
-                RenewCommand.checkReplacement(
+                PartyRenewal.checkReplacement(
                     ring.party(before.name()).orElseThrow(),
                     TestRing.freshCertificate(before.name()),
                     false))

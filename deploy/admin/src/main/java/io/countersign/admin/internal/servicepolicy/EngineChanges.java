@@ -1,0 +1,49 @@
+package io.countersign.admin.internal.servicepolicy;
+
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.Names;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Services;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+
+/** The operations on the list of engines that a crypto service may use. */
+public final class EngineChanges {
+  private EngineChanges() {}
+
+  /** Enrols an engine. An empty domain stands for the only one. */
+  public static ChangeResult add(
+      RingUpdater updater, String name, String domain, String kind, String fingerprint)
+      throws IOException, InterruptedException {
+    Services.Engine engine =
+        new Services.Engine(
+            name,
+            Names.domain(updater.ring(), domain).name(),
+            kind,
+            fingerprint.strip().toLowerCase(Locale.ROOT),
+            false);
+    if (updater.ring().services().engine(name).filter(old -> !old.equals(engine)).isPresent()) {
+      throw Names.refused("the ring has or had another engine " + name + ": choose another name");
+    }
+    return updater.apply(
+        ring -> put(ring, engine), "the domain " + engine.domain() + " has the engine " + name);
+  }
+
+  /** Removes an engine permanently. */
+  public static ChangeResult remove(RingUpdater updater, String name)
+      throws IOException, InterruptedException {
+    Services all = updater.ring().services();
+    List<String> known = all.engines().stream().map(Services.Engine::name).toList();
+    Services.Engine engine =
+        all.engine(Names.one(updater.ring(), "engine", name, known)).orElseThrow();
+    return updater.apply(
+        ring -> put(ring, engine.removedNow()), "the engine " + name + " is removed");
+  }
+
+  private static RingChange put(Ring ring, Services.Engine engine) {
+    return RingChange.of(ring).policy(policy -> policy.services(all -> all.with(engine)));
+  }
+}
