@@ -1,9 +1,10 @@
 package io.countersign.client;
 
-import io.countersign.client.internal.FrozenRequest;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.PreparedRequest;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.SigningOperation;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.protocol.evidence.Ring;
@@ -121,8 +122,8 @@ public final class CountersignClient implements AutoCloseable {
     access.refresh();
     RingKey ringKey = access.key(key);
     FormatSigning signing = new FormatSigning(format, ringKey, input, Instant.now());
-    FrozenRequest frozen =
-        FrozenRequest.open(
+    PreparedRequest pending =
+        PreparedRequest.open(
             access,
             key,
             Optional.of(Path.of(output + PendingFile.SUFFIX)),
@@ -133,21 +134,17 @@ public final class CountersignClient implements AutoCloseable {
               return List.of(first);
             },
             items -> access.request(key, items.get(0), options));
-    Prepared prepared = frozen.items().get(0);
-    SigningResult result =
-        frozen
-            .submit(access, options.grant(), wait, seen -> {})
-            .verified(ringKey.publicKey(), prepared.toBeSigned());
-    if (result.signature().isPresent()) {
-      try (StagedFile staged = StagedFile.beside(output)) {
-        signing.attach(prepared, result.signature().get(), staged.path());
-        staged.create();
-      }
-    }
-    if (result.status().hasEnded()) {
-      frozen.remove();
-    }
-    return result;
+    return new SigningOperation(pending, pending.submission(access, options.grant()))
+        .run(
+            wait,
+            seen -> {},
+            signed -> {
+              try (StagedFile staged = StagedFile.beside(output)) {
+                signing.attach(pending.items().get(0), signed.signature(), staged.path());
+                staged.create();
+              }
+            })
+        .result();
   }
 
   /**

@@ -1,20 +1,25 @@
 package io.countersign.client.ca;
 
 import io.countersign.client.ClientException;
+import io.countersign.client.Outcome;
 import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.SigningOperation;
+import io.countersign.client.internal.StoredRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +96,7 @@ public final class CaOperation<T> {
    * @throws ClientException if the ring is unreachable, rejects the request or answers falsely
    */
   public CaResult<T> run(Duration wait, Sink<T> sink) throws IOException, InterruptedException {
-    long end = System.nanoTime() + wait.toNanos();
+    Deadline end = Deadline.after(wait);
     Optional<PendingFile> resumed = resume();
     for (int attempt = 1; ; attempt++) {
       Optional<T> finished = resumed.isPresent() ? Optional.empty() : plan.finished();
@@ -99,25 +104,24 @@ public final class CaOperation<T> {
         sink.accept(finished.get());
         return new CaResult<>(finished, Optional.empty());
       }
-      PendingFile frozen = resumed.isPresent() ? resumed.get() : freeze();
-      List<Answer> answers = List.of();
+      PendingFile pending = resumed.isPresent() ? resumed.get() : store();
+      AtomicReference<T> value = new AtomicReference<>();
       try {
-        answers = submit(frozen, resumed.isPresent(), end);
+        Reply reply =
+            new SigningOperation(new Stored(resumed.isPresent()), submission(pending))
+                .run(
+                    end.remaining(),
+                    this::report,
+                    signed -> value.set(finish(pending.items(), signed, sink)));
+        RequestStatus status = reply.result().status();
+        if (reply.outcome() != Outcome.REFUSED
+            || !isOvertaken(status.reason())
+            || !mayRetry(attempt, end)) {
+          return new CaResult<>(Optional.ofNullable(value.get()), Optional.of(status));
+        }
       } catch (ClientException e) {
         if (!isOvertaken(e.getMessage()) || !mayRetry(attempt, end)) {
           throw e;
-        }
-      }
-      if (!answers.isEmpty()) {
-        if (answers.get(0).isSigned()) {
-          return finish(frozen.items(), answers, sink);
-        }
-        RequestStatus status = answers.get(0).status();
-        if (status.hasEnded()) {
-          forget();
-        }
-        if (!status.hasEnded() || !isOvertaken(status.reason()) || !mayRetry(attempt, end)) {
-          return new CaResult<>(Optional.empty(), Optional.of(status));
         }
       }
       notes.accept("another CRL came first: making one that follows it");
@@ -130,11 +134,11 @@ public final class CaOperation<T> {
     return refusal != null && refusal.contains(CRL_ORDER);
   }
 
-  private static boolean mayRetry(int attempt, long end) {
-    return attempt < MIN_ATTEMPTS || (attempt < MAX_ATTEMPTS && System.nanoTime() - end < 0);
+  private static boolean mayRetry(int attempt, Deadline end) {
+    return attempt < MIN_ATTEMPTS || (attempt < MAX_ATTEMPTS && !end.hasPassed());
   }
 
-  /** Returns the frozen request, unless there is none or it is outdated. */
+  /** Returns the pending request, unless there is none or it is outdated. */
   private Optional<PendingFile> resume() throws IOException, InterruptedException {
     Optional<PendingFile> found =
         file.isPresent() ? PendingFile.read(file.get()) : Optional.empty();
@@ -163,23 +167,48 @@ public final class CaOperation<T> {
     return Optional.empty();
   }
 
-  private PendingFile freeze() throws IOException, InterruptedException {
+  private PendingFile store() throws IOException, InterruptedException {
     List<Prepared> items = plan.prepare(notes);
-    PendingFile frozen =
+    PendingFile pending =
         new PendingFile(
             plan.subject(), ring.request(key.name(), toBeSigned(items), options), items);
     if (file.isPresent()) {
-      frozen.create(file.get());
+      pending.create(file.get());
     }
-    return frozen;
+    return pending;
   }
 
-  private List<Answer> submit(PendingFile frozen, boolean resumed, long end)
-      throws IOException, InterruptedException {
-    Duration wait = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
-    try {
-      return ring.run(frozen.request(), toBeSigned(frozen.items()), options, wait, this::report);
-    } catch (ClientException e) {
+  private SigningOperation.Submission submission(PendingFile pending) {
+    List<ToBeSigned> items = toBeSigned(pending.items());
+    return (wait, seen) -> {
+      List<Answer> answers = ring.run(pending.request(), items, options, wait, seen);
+      for (int i = 0; i < items.size(); i++) {
+        Reply one =
+            Reply.verified(
+                answers.get(Math.min(i, answers.size() - 1)), key.publicKey(), items.get(i));
+        if (!one.isDone()) {
+          return one;
+        }
+      }
+      return new Reply(Outcome.DONE, answers);
+    };
+  }
+
+  /** The pending file, if there is one. */
+  private final class Stored implements StoredRequest {
+    private final boolean resumed;
+
+    Stored(boolean resumed) {
+      this.resumed = resumed;
+    }
+
+    @Override
+    public void forget() throws IOException {
+      CaOperation.this.forget();
+    }
+
+    @Override
+    public ClientException rejected(ClientException e) throws IOException {
       boolean rejected = e.status() / 100 == 4 && !e.transientFailure();
       // A request that was sent before may hold approvals.
       if (isOvertaken(e.getMessage()) || (rejected && !resumed)) {
@@ -187,7 +216,7 @@ public final class CaOperation<T> {
       } else if (rejected && file.isPresent()) {
         notes.accept("to make a new request, delete " + file.get());
       }
-      throw e;
+      return e;
     }
   }
 
@@ -199,22 +228,13 @@ public final class CaOperation<T> {
     }
   }
 
-  private CaResult<T> finish(List<Prepared> items, List<Answer> answers, Sink<T> sink)
+  private T finish(List<Prepared> items, Reply signed, Sink<T> sink)
       throws IOException, InterruptedException {
-    List<byte[]> signatures = new ArrayList<>();
-    for (int i = 0; i < items.size(); i++) {
-      Answer answer = answers.get(Math.min(i, answers.size() - 1));
-      signatures.add(
-          answer
-              .verified(key.publicKey(), items.get(i).toBeSigned())
-              .signature()
-              .orElseThrow()
-              .toByteArray());
-    }
+    List<byte[]> signatures =
+        signed.answers().stream().map(answer -> answer.signature().toByteArray()).toList();
     T value = plan.finish(items, signatures, notes);
     sink.accept(value);
-    forget();
-    return new CaResult<>(Optional.of(value), Optional.of(answers.get(0).status()));
+    return value;
   }
 
   private void forget() throws IOException {

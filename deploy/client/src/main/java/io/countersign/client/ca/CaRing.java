@@ -35,8 +35,8 @@ interface CaRing {
   /** Returns a new signed request as a JWS, without sending it: a batch for several items. */
   String request(String key, List<ToBeSigned> items, SigningOptions options);
 
-  /** Checks that this requester made the frozen request for the key, and returns its id. */
-  String id(String key, PendingFile frozen, Path file);
+  /** Checks that this requester made the pending request for the key, and returns its id. */
+  String id(String key, PendingFile pending, Path file);
 
   /**
    * Submits or resumes a request.

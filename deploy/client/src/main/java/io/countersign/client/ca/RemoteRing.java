@@ -62,8 +62,8 @@ record RemoteRing(RingAccess access) implements CaRing {
   }
 
   @Override
-  public String id(String key, PendingFile frozen, Path file) {
-    return frozen.verifiedRequest(access.ring(), access.requester(), key, file).id().hex();
+  public String id(String key, PendingFile pending, Path file) {
+    return pending.verifiedRequest(access.ring(), access.requester(), key, file).id().hex();
   }
 
   @Override

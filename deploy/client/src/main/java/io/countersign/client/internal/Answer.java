@@ -53,11 +53,15 @@ public record Answer(RequestStatus status, Octets signature, Octets json) {
    */
   public SigningResult verified(RSAPublicKey key, ToBeSigned toBeSigned) {
     if (isSigned() && !toBeSigned.isSignedBy(key, signature)) {
-      throw new ClientException(
-          "bad-signature",
-          200,
-          "the coordinator returned a signature that does not verify: check its audit log");
+      throw badSignature();
     }
     return new SigningResult(status, isSigned() ? Optional.of(signature) : Optional.empty());
+  }
+
+  static ClientException badSignature() {
+    return new ClientException(
+        "bad-signature",
+        200,
+        "the coordinator returned a signature that does not verify: check its audit log");
   }
 }

@@ -38,7 +38,7 @@ public final class Grants {
    *
    * @param from the start; if empty, the time at which the request is made
    */
-  public record Wish(
+  public record Spec(
       String key, List<String> purposes, int count, Optional<Instant> from, Duration validity) {
     private List<String> parameters() {
       return List.of(
@@ -116,33 +116,36 @@ public final class Grants {
   /**
    * Asks for a grant and waits for its approval. While it waits, the same call resumes it.
    *
-   * @throws EvidenceException if the wish is not a possible grant
+   * @throws EvidenceException if the spec is not a possible grant
    */
-  public static Answer ask(RingAccess access, Wish wish, Duration wait, Consumer<Answer> seen)
+  public static Reply ask(RingAccess access, Spec spec, Duration wait, Consumer<Answer> seen)
       throws IOException, InterruptedException {
     MandateSupport.require(access);
-    SignedRequest request = access.pending().of(wish.parameters(), () -> request(access, wish));
-    Octets content = wish.terms(access.requester(), request.request().notBefore()).encode();
-    Answer answer = access.submitter().send(request, Optional.of(content), Map.of(), wait, seen);
-    if (answer.status().hasEnded() || Submitter.isApproved(answer)) {
-      access.pending().forget(wish.parameters());
-    }
-    return answer;
+    SignedRequest request = access.pending().of(spec.parameters(), () -> request(access, spec));
+    Octets content = spec.terms(access.requester(), request.request().notBefore()).encode();
+    SigningOperation.Submission submission =
+        (limit, states) -> {
+          Answer answer =
+              access.submitter().send(request, Optional.of(content), Map.of(), limit, states);
+          return Reply.of(answer, Submitter.isApproved(answer));
+        };
+    return new SigningOperation(() -> access.pending().forget(spec.parameters()), submission)
+        .run(wait, seen);
   }
 
-  private static SignedRequest request(RingAccess access, Wish wish) {
+  private static SignedRequest request(RingAccess access, Spec spec) {
     long now = Instant.now().getEpochSecond();
-    Grant terms = wish.terms(access.requester(), now);
+    Grant terms = spec.terms(access.requester(), now);
     // A grant is never signed, so any algorithm that its key allows will do.
     String algorithm =
-        access.keySet(wish.key()).record().algorithms().values().stream()
+        access.keySet(spec.key()).record().algorithms().values().stream()
             .flatMap(List::stream)
             .sorted()
             .findFirst()
             .orElseThrow();
     ToBeSigned content =
         ToBeSigned.of(
-            "grant of " + wish.count() + (wish.count() == 1 ? " signature" : " signatures"),
+            "grant of " + spec.count() + (spec.count() == 1 ? " signature" : " signatures"),
             Grant.PURPOSE,
             SignatureAlgorithm.fromLabel(algorithm),
             terms.encode().toByteArray());
@@ -150,7 +153,7 @@ public final class Grants {
         SigningOptions.DEFAULT
             .withMode(SigningRequest.MODE_ANY)
             .withValidity(Duration.ofSeconds(terms.notAfter() - now));
-    return access.pending().create(access.spec(wish.key(), content, options), now);
+    return access.pending().create(access.spec(spec.key(), content, options), now);
   }
 
   /** Returns the grants that have not ended; those that end first come first. */

@@ -205,15 +205,9 @@ public final class RingAccess implements AutoCloseable {
   public SigningResult sign(
       String key, ToBeSigned toBeSigned, SigningOptions options, Duration wait)
       throws IOException, InterruptedException {
-    PendingRequests.Spec spec = spec(key, toBeSigned, options);
-    SigningResult result =
-        submitter()
-            .run(pending.of(spec), toBeSigned.content(), options.grant(), wait, seen -> {})
-            .verified(spec.key().publicKey(), toBeSigned);
-    if (result.status().hasEnded()) {
-      pending.forget(spec);
-    }
-    return result;
+    return SigningOperation.of(submitter(), spec(key, toBeSigned, options), options.grant())
+        .run(wait, seen -> {})
+        .result();
   }
 
   /** Returns a signer that waits this long for each signature. */

@@ -78,6 +78,19 @@ public final class Submitter {
         .await(Answer.of(coordinators.get(path(id), Duration.ZERO)), deadline);
   }
 
+  /**
+   * Follows an accepted request until it ends or the wait is over. Approval alone does not end it.
+   */
+  public Answer follow(Answer accepted, Duration wait, Consumer<Answer> seen)
+      throws InterruptedException {
+    Calls calls = new Calls(coordinators, Map.of(), /* untilApproved= */ false);
+    return new RequestPoller<>(calls, clock, seen).await(accepted, clock.instant().plus(wait));
+  }
+
+  PendingRequests pending() {
+    return pending;
+  }
+
   public Answer cancel(String id) throws InterruptedException {
     return Answer.of(coordinators.post(path(id) + "/cancel", Duration.ZERO, Map.of()));
   }
@@ -94,8 +107,12 @@ public final class Submitter {
     return "/v1/requests/" + id;
   }
 
-  private record Calls(Coordinators coordinators, Map<String, Object> fields)
+  private record Calls(Coordinators coordinators, Map<String, Object> fields, boolean untilApproved)
       implements RequestPoller.Api<Answer> {
+    Calls(Coordinators coordinators, Map<String, Object> fields) {
+      this(coordinators, fields, /* untilApproved= */ true);
+    }
+
     @Override
     public Answer submit(String signedRequest, @Nullable Octets content, Duration wait)
         throws InterruptedException {
@@ -109,7 +126,7 @@ public final class Submitter {
 
     @Override
     public boolean hasEnded(Answer answer) {
-      return answer.status().hasEnded() || isApproved(answer);
+      return answer.status().hasEnded() || (untilApproved && isApproved(answer));
     }
 
     @Override

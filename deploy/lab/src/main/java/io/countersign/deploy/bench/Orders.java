@@ -3,8 +3,9 @@ package io.countersign.deploy.bench;
 import io.countersign.agent.AgentPolicy;
 import io.countersign.agent.Card;
 import io.countersign.agent.OwnHand;
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.RingFolder;
@@ -39,7 +40,7 @@ public final class Orders implements AutoCloseable {
 
   private final Ring ring;
   private final Ring.KeySet key;
-  private final Requests requests;
+  private final PendingRequests requests;
   private final SecureRandom random = new SecureRandom();
 
   /** The cards of one quorum for each device that has enough auto-approving cards. */
@@ -54,7 +55,7 @@ public final class Orders implements AutoCloseable {
    * @param key a key that signs documents of any content
    * @throws NotSignedException if the ring's directory has too few such cards for a signature
    */
-  public Orders(RingFolder folder, Ring ring, Ring.KeySet key, Requests requests) {
+  public Orders(RingFolder folder, Ring ring, Ring.KeySet key, PendingRequests requests) {
     this.ring = ring;
     this.key = key;
     this.requests = requests;
@@ -103,8 +104,7 @@ public final class Orders implements AutoCloseable {
     Document document =
         Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
     SignedRequest request =
-        requests.fresh(
-            new Requests.Wish(document, "bench", key, ALGORITHM, mode.label(), VALIDITY));
+        requests.create(RequestSpecs.of(document, "bench", key, ALGORITHM, mode.label(), VALIDITY));
     return new Order(request, Octets.of(content), List.of());
   }
 

@@ -1,10 +1,10 @@
 package io.countersign.deploy.chaos;
 
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
-import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
@@ -86,8 +86,8 @@ final class ChaosRing implements Closeable {
     return config.coordinators().stream().map(ClientConfig.Coordinator::name).toList();
   }
 
-  Requests requests() {
-    return new Requests(
+  PendingRequests requests() {
+    return new PendingRequests(
         config.folder().resolve("requests"), ring(), config.requester(), keys.identity(), clock);
   }
 

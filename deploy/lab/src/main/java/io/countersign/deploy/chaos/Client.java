@@ -1,9 +1,10 @@
 package io.countersign.deploy.chaos;
 
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -97,9 +98,9 @@ final class Client implements Callable<Boolean> {
     Document document =
         Document.read(new ByteArrayInputStream(octets), List.of(algorithm.hashAlgorithm()));
     Ring.KeySet key = ring.ring().key("main").orElseThrow();
-    Requests requests = ring.requests();
-    Requests.Wish wish = new Requests.Wish(document, "drill", key, algorithm, mode);
-    SignedRequest request = requests.of(wish);
+    PendingRequests requests = ring.requests();
+    PendingRequests.Spec spec = RequestSpecs.of(document, "drill", key, algorithm, mode);
+    SignedRequest request = requests.of(spec);
     Open open = new Open(request, content, ApprovalScenario.draw(random));
     String id = request.id().hex();
     history.asked(id, content, mode, algorithm.label());
@@ -112,7 +113,7 @@ final class Client implements Callable<Boolean> {
         await(open, record, end);
       }
     }
-    requests.ended(wish);
+    requests.forget(spec);
   }
 
   private boolean submit(Open open, long end) throws InterruptedException {

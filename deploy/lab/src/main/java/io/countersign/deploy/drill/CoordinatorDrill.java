@@ -1,13 +1,15 @@
 package io.countersign.deploy.drill;
 
+import io.countersign.client.ClientException;
+import io.countersign.client.internal.PendingRequests;
+import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.SigningOperation;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.bench.Distribution;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
-import io.countersign.deploy.client.Signing;
-import io.countersign.deploy.client.SigningOutcome;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.local.NodeProcess;
@@ -131,31 +133,32 @@ public final class CoordinatorDrill {
       throws IOException, InterruptedException {
     Document document =
         Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
-    Requests requests =
-        new Requests(
+    PendingRequests requests =
+        new PendingRequests(
             config.folder().resolve("requests"),
             keys.ring(),
             config.requester(),
             keys.identity(),
             Clock.systemUTC());
-    Requests.Wish wish = new Requests.Wish(document, "drill", key, ALGORITHM, mode);
-    SignedRequest request = requests.of(wish);
+    PendingRequests.Spec spec = RequestSpecs.of(document, "drill", key, ALGORITHM, mode);
+    SignedRequest request = requests.of(spec);
     long asked = System.nanoTime();
     Optional<Octets> signature = Optional.empty();
     try {
-      SigningOutcome outcome =
-          new Signing(api, requests, Clock.systemUTC(), view -> {}).run(wish, WAIT);
-      if (outcome instanceof SigningOutcome.Signed signed) {
-        signature = Optional.of(signed.signature());
+      Reply outcome =
+          SigningOperation.of(api.submitter(requests, Clock.systemUTC()), spec)
+              .ask(WAIT, seen -> {});
+      if (outcome.isDone()) {
+        signature = Optional.of(outcome.signature());
       }
-    } catch (ApiException e) {
+    } catch (ClientException e) {
       if (!e.transientFailure()) {
         throw e;
       }
       progress.accept("a client gave up: " + e.getMessage());
     }
     answers.add(new Answered(request, Octets.of(content), signature, asked, System.nanoTime()));
-    requests.ended(wish);
+    requests.forget(spec);
   }
 
   private Kill kill(Random random, int number) throws IOException, InterruptedException {

@@ -1,11 +1,12 @@
 package io.countersign.deploy.drill;
 
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.local.NodeProcess;
@@ -49,7 +50,7 @@ public final class LoadDrill {
   private final RingFolder folder;
   private final NodeKeys keys;
   private final ApiClient api;
-  private final Requests requests;
+  private final PendingRequests requests;
   private final Consumer<String> progress;
 
   private record Accepted(String id, Octets digest) {}
@@ -61,7 +62,7 @@ public final class LoadDrill {
     this.keys = keys;
     this.api = new ApiClient(config, keys, Clock.systemUTC());
     this.requests =
-        new Requests(
+        new PendingRequests(
             config.folder().resolve("requests"),
             keys.ring(),
             config.requester(),
@@ -157,8 +158,8 @@ public final class LoadDrill {
     Document document =
         Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
     SignedRequest request =
-        requests.fresh(
-            new Requests.Wish(document, "load-" + number, key, ALGORITHM, "parallel", VALIDITY));
+        requests.create(
+            RequestSpecs.of(document, "load-" + number, key, ALGORITHM, "parallel", VALIDITY));
     long end = System.nanoTime() + BUSY.toNanos();
     while (true) {
       try {

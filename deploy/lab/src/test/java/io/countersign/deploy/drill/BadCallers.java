@@ -1,11 +1,12 @@
 package io.countersign.deploy.drill;
 
+import io.countersign.client.internal.PendingRequests;
+import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.SigningOperation;
 import io.countersign.deploy.bench.Distribution;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
-import io.countersign.deploy.client.Signing;
-import io.countersign.deploy.client.SigningOutcome;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfigReader;
@@ -139,25 +140,25 @@ public final class BadCallers {
       byte[] content = (name + " " + i).getBytes(StandardCharsets.US_ASCII);
       Document document =
           Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
-      Requests requests =
-          new Requests(
+      PendingRequests requests =
+          new PendingRequests(
               config.folder().resolve("requests"),
               keys.ring(),
               config.requester(),
               keys.identity(),
               Clock.systemUTC());
-      Requests.Wish wish =
-          new Requests.Wish(
+      PendingRequests.Spec spec =
+          RequestSpecs.of(
               document, name + i, keys.ring().key("main").orElseThrow(), ALGORITHM, "parallel");
       long begun = System.nanoTime();
-      SigningOutcome outcome =
-          new Signing(api, requests, Clock.systemUTC(), view -> {})
-              .run(wish, Duration.ofSeconds(60));
-      if (!(outcome instanceof SigningOutcome.Signed)) {
-        throw new IOException(name + " " + i + " was not signed: " + outcome);
+      Reply outcome =
+          SigningOperation.of(api.submitter(requests, Clock.systemUTC()), spec)
+              .ask(Duration.ofSeconds(60), seen -> {});
+      if (!outcome.isDone()) {
+        throw new IOException(name + " " + i + " was not signed: " + outcome.answer().status());
       }
       times.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
-      requests.ended(wish);
+      requests.forget(spec);
     }
     return Distribution.of(times);
   }

@@ -3,7 +3,7 @@ package io.countersign.deploy.ceremony;
 import io.countersign.agent.Card;
 import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
-import io.countersign.deploy.client.Requests;
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
@@ -173,8 +173,8 @@ final class InstalledRing implements AutoCloseable {
   }
 
   /** Returns a request builder for the ring's requester. */
-  Requests requests() {
-    return new Requests(
+  PendingRequests requests() {
+    return new PendingRequests(
         client.folder().resolve("requests"),
         requester.ring(),
         client.requester(),

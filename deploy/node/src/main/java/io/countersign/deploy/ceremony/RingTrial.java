@@ -2,7 +2,7 @@ package io.countersign.deploy.ceremony;
 
 import io.countersign.agent.Card;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.AttemptPlan;
@@ -109,7 +109,7 @@ public final class RingTrial {
         Document.read(new ByteArrayInputStream(DOCUMENT), Set.of(algorithm.hashAlgorithm()));
     return installed
         .requests()
-        .of(new Requests.Wish(document, "rehearsal", key, algorithm, mode.label()));
+        .of(RequestSpecs.of(document, "rehearsal", key, algorithm, mode.label()));
   }
 
   private void people(Ring.KeySet key) throws IOException {

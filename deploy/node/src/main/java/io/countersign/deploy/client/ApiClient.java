@@ -4,6 +4,8 @@ import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
+import io.countersign.client.internal.PendingRequests;
+import io.countersign.client.internal.Submitter;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
@@ -71,8 +73,13 @@ public final class ApiClient {
     try {
       return operation.run();
     } catch (ClientException e) {
-      throw new ApiException(e.code(), e.status(), String.valueOf(e.getMessage()));
+      throw ApiException.of(e);
     }
+  }
+
+  /** Returns a submitter that uses this client's connections. The types are internal. */
+  public Submitter submitter(PendingRequests pending, Clock clock) {
+    return new Submitter(coordinators, pending, clock);
   }
 
   <T> T ask(Coordinators.Call<T> call) throws InterruptedException {

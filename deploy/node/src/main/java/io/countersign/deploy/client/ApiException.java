@@ -15,6 +15,11 @@ public final class ApiException extends RuntimeException {
     this.status = status;
   }
 
+  /** Returns the same failure as this type. */
+  public static ApiException of(ClientException failure) {
+    return new ApiException(failure.code(), failure.status(), String.valueOf(failure.getMessage()));
+  }
+
   /** The HTTP status, or 0 if there was no answer. */
   public int status() {
     return status;

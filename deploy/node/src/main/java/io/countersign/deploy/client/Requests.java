@@ -101,6 +101,10 @@ public final class Requests {
     return PendingRequests.printable(name);
   }
 
+  PendingRequests pending() {
+    return pending;
+  }
+
   static PendingRequests.Spec spec(Wish wish) {
     Document document = wish.document();
     return new PendingRequests.Spec(

@@ -1,28 +1,29 @@
 package io.countersign.deploy.client;
 
-import io.countersign.client.internal.RequestPoller;
+import io.countersign.client.ClientException;
+import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.SigningOperation;
+import io.countersign.client.internal.Submitter;
 import io.countersign.coordinator.RequestView;
-import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.evidence.Json;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Asks for one signature and waits for it. */
 public final class Signing {
 
-  private final Requests requests;
-  private final Clock clock;
-  private final RequestPoller<RequestView> poller;
+  private final Submitter submitter;
+  private final Consumer<Answer> seen;
 
   /**
    * @param seen receives each state of the request that polling finds
    */
   public Signing(ApiClient api, Requests requests, Clock clock, Consumer<RequestView> seen) {
-    this.requests = requests;
-    this.clock = clock;
-    this.poller = new RequestPoller<>(new Calls(api), clock, seen);
+    this.submitter = api.submitter(requests.pending(), clock);
+    this.seen = answer -> seen.accept(view(answer));
   }
 
   /**
@@ -34,13 +35,20 @@ public final class Signing {
    */
   public SigningOutcome run(Requests.Wish wish, Duration wait)
       throws IOException, InterruptedException {
-    RequestView view = poller.run(requests.of(wish), wish.document().content(), wait);
-    if (view.over()) {
-      return ended(wish, view);
+    Reply reply;
+    try {
+      reply = SigningOperation.of(submitter, Requests.spec(wish)).ask(wait, seen);
+    } catch (ClientException e) {
+      throw ApiException.of(e);
     }
-    return view.canSucceed()
-        ? new SigningOutcome.Pending(view)
-        : new SigningOutcome.CannotSucceed(view);
+    RequestView view = view(reply.answer());
+    return switch (reply.outcome()) {
+      case DONE -> new SigningOutcome.Signed(view, reply.signature());
+      case PENDING -> new SigningOutcome.Pending(view);
+      case CANNOT_SUCCEED -> new SigningOutcome.CannotSucceed(view);
+      case REFUSED -> new SigningOutcome.Refused(view);
+      case WRONG_SIGNATURE -> new SigningOutcome.NotASignature(view);
+    };
   }
 
   /**
@@ -49,41 +57,11 @@ public final class Signing {
    * @return its last known state; a signature in it is not verified
    */
   public RequestView await(RequestView accepted, Duration wait) throws InterruptedException {
-    return poller.await(accepted, clock.instant().plus(wait));
+    return view(
+        ApiClient.translating(() -> submitter.follow(Answer.of(Json.write(accepted)), wait, seen)));
   }
 
-  private SigningOutcome ended(Requests.Wish wish, RequestView view) throws IOException {
-    if (!view.state().equals(RequestView.SIGNED)) {
-      requests.ended(wish);
-      return new SigningOutcome.Refused(view);
-    }
-    Octets signature = ApiClient.signature(view);
-    if (!Requests.spec(wish).isSignedBy(signature)) {
-      return new SigningOutcome.NotASignature(view);
-    }
-    return new SigningOutcome.Signed(view, signature);
-  }
-
-  private record Calls(ApiClient api) implements RequestPoller.Api<RequestView> {
-    @Override
-    public RequestView submit(String signedRequest, @Nullable Octets content, Duration wait)
-        throws InterruptedException {
-      return api.submit(signedRequest, content, wait);
-    }
-
-    @Override
-    public RequestView refresh(RequestView status, Duration wait) throws InterruptedException {
-      return api.show(status.id(), wait);
-    }
-
-    @Override
-    public boolean hasEnded(RequestView status) {
-      return status.over();
-    }
-
-    @Override
-    public boolean isTransient(RuntimeException failure) {
-      return failure instanceof ApiException e && e.transientFailure();
-    }
+  private static RequestView view(Answer answer) {
+    return Json.readIgnoringUnknown("api", answer.json().toByteArray(), RequestView.class);
   }
 }

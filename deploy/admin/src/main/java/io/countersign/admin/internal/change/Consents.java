@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.change;
 
 import io.countersign.admin.internal.session.Session;
-import io.countersign.deploy.client.Requests;
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.internal.ConsentVotes;
@@ -24,7 +24,7 @@ final class Consents {
       Session session, Signatures signatures, Configuration content, int version)
       throws IOException, InterruptedException {
     List<OwnerConsent> needed = OwnerConsent.needed(session.ring(), content, version);
-    List<Requests.Wish> wishes = new ArrayList<>();
+    List<PendingRequests.Spec> wishes = new ArrayList<>();
     for (OwnerConsent consent : needed) {
       session
           .listener()
@@ -47,7 +47,7 @@ final class Consents {
     return byKey;
   }
 
-  private static ConsentVotes votes(Session session, Requests.Wish signed)
+  private static ConsentVotes votes(Session session, PendingRequests.Spec signed)
       throws IOException, InterruptedException {
     EvidenceFile evidence =
         EvidenceFile.parse(session.api().evidence(session.requests().of(signed).id().hex()));

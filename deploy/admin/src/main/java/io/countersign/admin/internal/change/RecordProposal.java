@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.change;
 
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.ApiException;
-import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
@@ -109,7 +109,7 @@ final class RecordProposal {
         roster.administeringDevices(clock.instant().getEpochSecond())
             < roster.administeringDevices(0);
     String name = expired ? Renewal.resumingName(ring()) : RecordName.ordinary(ring());
-    Requests.Wish wish =
+    PendingRequests.Spec wish =
         signatures.ofAdminKey(name, document, Purposes.ADMIN, asked.validity(ring()));
     try {
       delivery.submit(AdminDocument.signed(document, signatures.obtain(wish).toByteArray()));
@@ -139,7 +139,7 @@ final class RecordProposal {
               .formatted(content.record().sequence(), draft.remaining()));
     }
     String name = asked.isNotLocal() ? RecordName.ordinary(ring()) : RecordName.of(ring(), draft);
-    Requests.Wish wish =
+    PendingRequests.Spec wish =
         signatures.ofAdminKey(name, draft.unsigned().octets(), Purposes.ADMIN, validity);
     settleCompetitors(wish);
     try {
@@ -154,7 +154,8 @@ final class RecordProposal {
   }
 
   /** Names or cancels this requester's open requests for other records of the same number. */
-  private void settleCompetitors(Requests.Wish wish) throws IOException, InterruptedException {
+  private void settleCompetitors(PendingRequests.Spec wish)
+      throws IOException, InterruptedException {
     if (!asked.replacesPending() && ring().policy().people().isEmpty()) {
       return;
     }

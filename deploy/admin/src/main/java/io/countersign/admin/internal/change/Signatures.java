@@ -1,14 +1,15 @@
 package io.countersign.admin.internal.change;
 
 import io.countersign.admin.internal.session.RequestOutcomes;
-import io.countersign.admin.internal.session.RequestProgress;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.ClientException;
 import io.countersign.client.Outcome;
+import io.countersign.client.internal.PendingRequests;
+import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
-import io.countersign.deploy.client.Signing;
-import io.countersign.deploy.client.SigningOutcome;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
@@ -23,7 +24,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks the ring's keys to sign the documents of a change. Asking again repeats the request. */
+/**
+ * The signatures of the ring's keys on the documents of a change. Asking again repeats the request.
+ */
 public final class Signatures {
   /**
    * The validity of a key's agreement to a change. It is long enough for the admin key's approvals
@@ -34,7 +37,7 @@ public final class Signatures {
   private final Session session;
   private final Duration timeout;
   private final Clock clock;
-  private final List<Requests.Wish> obtained = new ArrayList<>();
+  private final List<PendingRequests.Spec> obtained = new ArrayList<>();
 
   /** A request that is not signed, or not yet. */
   public static final class Unsigned extends RuntimeException {
@@ -66,9 +69,9 @@ public final class Signatures {
   }
 
   /** Describes a request for a document of the admin key. */
-  public Requests.Wish ofAdminKey(String name, byte[] document, String purpose, Duration validity)
-      throws IOException {
-    return new Requests.Wish(
+  public PendingRequests.Spec ofAdminKey(
+      String name, byte[] document, String purpose, Duration validity) throws IOException {
+    return RequestSpecs.of(
         document(document, AdminDocument.ALGORITHM),
         name,
         session.key(RingRecord.SWA),
@@ -79,9 +82,9 @@ public final class Signatures {
   }
 
   /** Describes a request by which a key agrees to a change that concerns it. */
-  public Requests.Wish agreement(
+  public PendingRequests.Spec agreement(
       String key, String name, byte[] document, SignatureAlgorithm algorithm) throws IOException {
-    return new Requests.Wish(
+    return RequestSpecs.of(
         document(document, algorithm),
         name,
         session.key(key),
@@ -101,54 +104,50 @@ public final class Signatures {
    *
    * @throws Unsigned for the first that is refused or still waits when the time is up
    */
-  public List<Octets> obtain(List<Requests.Wish> wishes) throws IOException, InterruptedException {
+  public List<Octets> obtain(List<PendingRequests.Spec> specs)
+      throws IOException, InterruptedException {
     Instant deadline = clock.instant().plus(timeout);
-    if (wishes.size() > 1) {
-      for (Requests.Wish wish : wishes) {
+    if (specs.size() > 1) {
+      for (PendingRequests.Spec spec : specs) {
         RequestView view =
             session
                 .api()
-                .submit(
-                    session.requests().of(wish).jws().text(),
-                    wish.document().content().orElse(null));
-        session.listener().progress("request " + view.id() + " is for " + wish.name());
+                .submit(session.requests().of(spec).jws().text(), spec.content().orElse(null));
+        session.listener().progress("request " + view.id() + " is for " + spec.name());
       }
     }
     List<Octets> signatures = new ArrayList<>();
-    for (Requests.Wish wish : wishes) {
+    for (PendingRequests.Spec spec : specs) {
       Duration left = Duration.between(clock.instant(), deadline);
-      signatures.add(obtain(wish, left.isNegative() ? Duration.ZERO : left));
+      signatures.add(obtain(spec, left.isNegative() ? Duration.ZERO : left));
     }
     return signatures;
   }
 
   /** Like {@link #obtain(List)}, for one request. */
-  public Octets obtain(Requests.Wish wish) throws IOException, InterruptedException {
-    return obtain(wish, timeout);
+  public Octets obtain(PendingRequests.Spec spec) throws IOException, InterruptedException {
+    return obtain(spec, timeout);
   }
 
-  private Octets obtain(Requests.Wish wish, Duration wait)
+  private Octets obtain(PendingRequests.Spec spec, Duration wait)
       throws IOException, InterruptedException {
-    SigningOutcome outcome =
-        new Signing(
-                session.api(),
-                session.requests(),
-                clock,
-                new RequestProgress(session.listener()::progress))
-            .run(wish, wait);
-    if (outcome instanceof SigningOutcome.Signed signed) {
-      obtained.add(wish);
-      return signed.signature();
+    Reply reply;
+    try {
+      reply = session.operation(spec).ask(wait, session.requestProgress());
+    } catch (ClientException e) {
+      throw ApiException.of(e);
     }
-    Outcome state = RequestOutcomes.of(outcome);
-    throw new Unsigned(
-        state, outcome.view().id(), RequestOutcomes.sentence(outcome.view(), state, wish.name()));
+    if (!reply.isDone()) {
+      throw new Unsigned(reply.outcome(), reply.id(), RequestOutcomes.sentence(reply, spec.name()));
+    }
+    obtained.add(spec);
+    return reply.signature();
   }
 
   /** Forgets the signed requests, once their results are safe. */
   public void forgetObtained() throws IOException {
-    for (Requests.Wish wish : obtained) {
-      session.requests().ended(wish);
+    for (PendingRequests.Spec spec : obtained) {
+      session.requests().forget(spec);
     }
     obtained.clear();
   }

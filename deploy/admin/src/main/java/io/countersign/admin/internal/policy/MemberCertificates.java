@@ -3,7 +3,7 @@ package io.countersign.admin.internal.policy;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
-import io.countersign.deploy.client.Requests;
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
@@ -27,7 +27,7 @@ public final class MemberCertificates {
   /** Returns the signed certificates in PEM, by member. */
   private static Map<String, Octets> obtain(RingUpdater updater, List<MemberCertificate> wanted)
       throws IOException, InterruptedException {
-    List<Requests.Wish> requests = new ArrayList<>();
+    List<PendingRequests.Spec> requests = new ArrayList<>();
     for (MemberCertificate certificate : wanted) {
       requests.add(
           updater

@@ -1,27 +1,22 @@
 package io.countersign.admin.internal.session;
 
 import io.countersign.client.Outcome;
+import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
-import io.countersign.deploy.client.SigningOutcome;
+import io.countersign.protocol.evidence.Json;
 
-/** The outcome of a signing request, as a value and as a sentence. */
+/** The outcome of a signing request, in detail and as a sentence. */
 public final class RequestOutcomes {
   private RequestOutcomes() {}
 
-  public static Outcome of(SigningOutcome outcome) {
-    if (outcome instanceof SigningOutcome.Signed) {
-      return Outcome.DONE;
-    }
-    if (outcome instanceof SigningOutcome.Pending) {
-      return Outcome.PENDING;
-    }
-    if (outcome instanceof SigningOutcome.CannotSucceed) {
-      return Outcome.CANNOT_SUCCEED;
-    }
-    if (outcome instanceof SigningOutcome.Refused) {
-      return Outcome.REFUSED;
-    }
-    return Outcome.WRONG_SIGNATURE;
+  /** Returns all that an answer says about its request. */
+  public static RequestView view(Answer answer) {
+    return Json.readIgnoringUnknown("api", answer.json().toByteArray(), RequestView.class);
+  }
+
+  public static String sentence(Reply reply, String document) {
+    return sentence(view(reply.answer()), reply.outcome(), document);
   }
 
   public static String sentence(RequestView view, Outcome outcome, String document) {

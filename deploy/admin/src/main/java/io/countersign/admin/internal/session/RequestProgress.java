@@ -1,12 +1,13 @@
 package io.countersign.admin.internal.session;
 
+import io.countersign.client.internal.Answer;
 import io.countersign.coordinator.RequestView;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Prints each event in a request's progress once: approvals, refusals, attempts and waits. */
-public final class RequestProgress implements Consumer<RequestView> {
+/** A request's progress as lines, one for each event: approvals, refusals, attempts and waits. */
+public final class RequestProgress implements Consumer<Answer> {
   private final Consumer<String> say;
   private final Set<String> printed = new HashSet<>();
 
@@ -15,6 +16,11 @@ public final class RequestProgress implements Consumer<RequestView> {
   }
 
   @Override
+  public void accept(Answer answer) {
+    accept(RequestOutcomes.view(answer));
+  }
+
+  /** Reports the events that are new in this state. */
   public void accept(RequestView view) {
     once("request " + view.id() + " is accepted");
     for (String agent : view.people().approved()) {

@@ -3,17 +3,23 @@ package io.countersign.admin.internal.session;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.SigningOperation;
+import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.ApiClient;
-import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.policy.SigningRule;
+import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -107,8 +113,28 @@ public final class Session implements AutoCloseable {
     return access;
   }
 
-  public Requests requests() {
-    return new Requests(
+  /**
+   * Returns the operation for one signature, whose request is stored in the requester's directory.
+   */
+  public SigningOperation operation(PendingRequests.Spec spec) throws IOException {
+    return SigningOperation.of(api.submitter(requests(), clock), spec);
+  }
+
+  /**
+   * Reports an accepted request's progress until it ends or the wait is over. Nothing is verified.
+   */
+  public Answer follow(RequestView accepted, Duration wait) throws InterruptedException {
+    return api.submitter(requests(), clock)
+        .follow(Answer.of(Json.write(accepted)), wait, requestProgress());
+  }
+
+  /** Returns a new reporter of one request's progress to the listener. */
+  public RequestProgress requestProgress() {
+    return new RequestProgress(listener::progress);
+  }
+
+  public PendingRequests requests() {
+    return new PendingRequests(
         config.folder().resolve("requests"),
         keys.ring(),
         config.requester(),

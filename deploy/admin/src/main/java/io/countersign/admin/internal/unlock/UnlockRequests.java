@@ -7,7 +7,7 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.status.OpenShares;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -97,8 +97,8 @@ public final class UnlockRequests {
     Document document =
         Document.read(
             new ByteArrayInputStream(content.toByteArray()), List.of(algorithm.hashAlgorithm()));
-    var wish =
-        new Requests.Wish(
+    var spec =
+        RequestSpecs.of(
             document,
             title,
             key,
@@ -106,7 +106,7 @@ public final class UnlockRequests {
             SigningRequest.MODE_ANY,
             VALIDITY,
             UnlockDocument.PURPOSE);
-    return Optional.of(session.api().submit(session.requests().fresh(wish).jws().text(), content));
+    return Optional.of(session.api().submit(session.requests().create(spec).jws().text(), content));
   }
 
   /** Returns the id of the resharing that a key opens for. The admin key commits every order. */

@@ -7,6 +7,7 @@ import io.countersign.client.SigningResult;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.SigningOperation;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -145,20 +146,9 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
     SigningOptions options =
         settings.grant().map(SigningOptions.DEFAULT::withGrant).orElse(SigningOptions.DEFAULT);
     PendingRequests.Spec spec = access.spec(key.name(), toBeSigned, options);
-    SigningResult result =
-        access
-            .submitter()
-            .run(
-                access.pending().of(spec),
-                toBeSigned.content(),
-                options.grant(),
-                settings.timeout(),
-                answer -> seen.accept(answer.status()))
-            .verified(key.publicKey(), toBeSigned);
-    if (result.status().hasEnded()) {
-      access.pending().forget(spec);
-    }
-    return result;
+    return SigningOperation.of(access.submitter(), spec, options.grant())
+        .run(settings.timeout(), answer -> seen.accept(answer.status()))
+        .result();
   }
 
   /** Erases the requester's identity key from memory. */

@@ -8,7 +8,7 @@ import io.countersign.deploy.ceremony.TestRing;
 import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
@@ -220,7 +220,7 @@ class PeopleCommandsTest {
           session
               .requests()
               .of(
-                  new Requests.Wish(
+                  RequestSpecs.of(
                       document, "document-" + ++submitted, session.key("main"), algorithm, "any"));
       return session.api().submit(request.jws().text(), document.content().orElse(null)).id();
     }

@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.audit;
 
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.deploy.audit.Contradictions.Contradiction;
 import io.countersign.deploy.audit.Contradictions.Kind;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.audit.LogAudit.Finding;
 import io.countersign.deploy.audit.LogFolder;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.client.Requests;
 import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.log.LogVerification.Damaged;
 import io.countersign.protocol.log.LogVerification.Sound;
@@ -202,7 +202,7 @@ final class AuditText {
 
   private static String place(Damaged damaged) {
     return (damaged.record() > 0 ? "record " + damaged.record() + ", " : "")
-        + Requests.printable(damaged.file().replace('/', '\u2215')).replace('\u2215', '/')
+        + PendingRequests.printable(damaged.file().replace('/', '\u2215')).replace('\u2215', '/')
         + (damaged.line() > 0 ? " line " + damaged.line() : "");
   }
 

@@ -1,16 +1,17 @@
 package io.countersign.deploy.cli.internal.ca;
 
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.sign.JobSigning;
 import io.countersign.client.RequestStatus;
 import io.countersign.client.ca.CaOperation;
 import io.countersign.client.ca.CaResult;
+import io.countersign.client.internal.Reply;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
-import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,7 +28,7 @@ final class CaSigning {
    * it.
    */
   static OutputFile unused(OutputFile output) {
-    if (FrozenSigning.pendingFile(output).filter(Files::exists).isEmpty()) {
+    if (!JobSigning.isPending(output)) {
       output.requireReplaceable(content -> false);
     }
     return output;
@@ -38,7 +39,7 @@ final class CaSigning {
       throws IOException, InterruptedException {
     return run(
         operation,
-        FrozenSigning.pendingFile(output),
+        JobSigning.pendingFile(output),
         value -> output.write(Octets.of(encoder.apply(value))));
   }
 
@@ -62,7 +63,9 @@ final class CaSigning {
   static <T> int report(
       CaResult<T> result, String output, boolean json, Function<T, Map<String, Object>> details) {
     ExitCode exit =
-        result.value().isPresent() ? ExitCode.DONE : exit(result.status().orElseThrow());
+        result.value().isPresent()
+            ? ExitCode.DONE
+            : FailureHandler.exit(Reply.whyNotDone(result.status().orElseThrow()));
     String id = result.status().map(RequestStatus::id).orElse("");
     if (json) {
       Map<String, Object> fields = new LinkedHashMap<>();
@@ -97,12 +100,5 @@ final class CaSigning {
             .orElse(
                 "the output is not a file, so this request cannot be resumed: ask again with"
                     + " --output FILE"));
-  }
-
-  private static ExitCode exit(RequestStatus status) {
-    if (status.hasEnded()) {
-      return ExitCode.REFUSED;
-    }
-    return status.canSucceed() ? ExitCode.PENDING : ExitCode.CANNOT_SUCCEED;
   }
 }

@@ -1,17 +1,18 @@
 package io.countersign.deploy.cli.internal.demo;
 
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.RequestProgress;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.Outcome;
+import io.countersign.client.internal.Reply;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.cli.internal.terminal.Stages;
-import io.countersign.deploy.client.Requests;
-import io.countersign.deploy.client.Signing;
-import io.countersign.deploy.client.SigningOutcome;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,34 +101,40 @@ final class DemoSteps {
     }
     stages.begin("== 6. killing one more device, which leaves too few");
     killUpTo(spare + 1);
-    SigningOutcome outcome;
+    Reply outcome;
     int waits = 0;
     do {
       outcome = sign("parallel", name() + " (too few)", SHORT_WAIT);
-    } while (outcome instanceof SigningOutcome.Pending && ++waits < SHORT_WAITS);
+    } while (outcome.outcome() == Outcome.PENDING && ++waits < SHORT_WAITS);
     ExitCode exit = Outcomes.exit(outcome);
     if (exit != ExitCode.CANNOT_SUCCEED) {
       throw new CommandFailure(
           ExitCode.REMOTE, "expected exit 5 with too few devices, got exit " + exit.code());
     }
-    Console.say("   cannot sign, as expected (exit 5): " + outcome.view().missing());
+    Console.say(
+        "   cannot sign, as expected (exit 5): "
+            + RequestOutcomes.view(outcome.answer()).missing());
   }
 
-  private SigningOutcome sign(String mode, String name, Duration wait)
+  private Reply sign(String mode, String name, Duration wait)
       throws IOException, InterruptedException {
     RequestProgress progress = new RequestProgress(stages::detail);
-    Signing signing = new Signing(session.api(), session.requests(), Clock.systemUTC(), progress);
-    return signing.run(
-        new Requests.Wish(files.document(), name, key, DemoFiles.ALGORITHM, mode), wait);
+    return session
+        .operation(RequestSpecs.of(files.document(), name, key, DemoFiles.ALGORITHM, mode))
+        .ask(wait, progress);
   }
 
-  private static Octets signed(SigningOutcome outcome) {
-    if (outcome instanceof SigningOutcome.Signed signed) {
-      return signed.signature();
+  private static Octets signed(Reply outcome) {
+    if (outcome.isDone()) {
+      return outcome.signature();
     }
     ExitCode exit = Outcomes.exit(outcome);
     throw new CommandFailure(
-        ExitCode.REMOTE, Outcomes.sentence(outcome.view(), exit, outcome.view().name()));
+        ExitCode.REMOTE,
+        Outcomes.sentence(
+            RequestOutcomes.view(outcome.answer()),
+            exit,
+            RequestOutcomes.view(outcome.answer()).name()));
   }
 
   /** Kills devices until {@code count} are dead. */

@@ -1,34 +1,22 @@
 package io.countersign.deploy.cli.internal.grant;
 
-import io.countersign.admin.internal.session.RequestProgress;
+import io.countersign.admin.internal.grant.GrantRequest;
+import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.client.internal.Answer;
-import io.countersign.client.internal.Grants;
-import io.countersign.client.internal.Submitter;
+import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.Purposes;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.Grant;
-import io.countersign.protocol.time.internal.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +37,6 @@ import picocli.CommandLine.Option;
     subcommands = {GrantListCommand.class, GrantEndCommand.class},
     mixinStandardHelpOptions = true)
 public final class GrantCommand implements Callable<Integer> {
-  private static final Duration SHORTEST = Duration.ofMinutes(5);
 
   @Mixin private RingOptions options = new RingOptions();
 
@@ -99,72 +86,20 @@ public final class GrantCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (count < 1 || count > Grant.MAX_COUNT) {
-      throw usage("give --count, the number of documents, from 1 to " + Grant.MAX_COUNT);
-    }
-    Optional<Instant> start = start(Instant.now());
+    GrantRequest request = new GrantRequest(key, purposes, count, from, valid, Instant.now());
     try (Session session = Session.current(options.existing(), Console::say)) {
-      Grants.Wish wish =
-          new Grants.Wish(key, purposes(session.signingKey(key)), count, start, valid);
-      RequestProgress progress = new RequestProgress(Console::say);
-      return report(
-          Grants.ask(
-              session.access(), wish, wait, seen -> progress.accept(FrozenSigning.view(seen))));
+      return report(request.ask(session, wait));
     }
   }
 
-  private Optional<Instant> start(Instant now) {
-    Duration longest = Duration.ofSeconds(SigningRequest.MAX_VALIDITY_SECONDS);
-    if (valid.compareTo(SHORTEST) < 0 || valid.compareTo(longest) > 0) {
-      throw usage("--valid must be 5 minutes to 400 days, got " + Durations.text(valid));
-    }
-    if (from.isEmpty()) {
-      return Optional.empty();
-    }
-    Instant start;
-    try {
-      start = OffsetDateTime.parse(from.strip()).toInstant();
-    } catch (DateTimeParseException e) {
-      throw usage(
-          "--from is a time with its zone, such as 2031-05-04T09:00Z, got '"
-              + Name.printable(from)
-              + "'");
-    }
-    Instant end = start.plus(valid);
-    if (end.isBefore(now.plusSeconds(60)) || end.isAfter(now.plus(longest))) {
-      throw usage(
-          "the grant would end at "
-              + end
-              + ", but must end within the next 400 days: change --from or --valid");
-    }
-    return Optional.of(start);
-  }
-
-  private List<String> purposes(Ring.KeySet keySet) {
-    List<String> has = keySet.record().purposes().names();
-    if (has.contains(Purposes.ADMIN)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "no grant covers the admin key: each change of the ring is approved by itself");
-    }
-    if (purposes.isEmpty() && has.size() == 1) {
-      return has;
-    }
-    if (purposes.isEmpty() || !has.containsAll(purposes)) {
-      throw usage(
-          "give --purpose, one or more of those of key " + key + ": " + String.join(", ", has));
-    }
-    return purposes.stream().distinct().sorted().toList();
-  }
-
-  private int report(Answer answer) {
-    RequestView view = FrozenSigning.view(answer);
-    ExitCode exit = exit(answer);
+  private int report(Reply reply) {
+    RequestView view = RequestOutcomes.view(reply.answer());
+    ExitCode exit = Outcomes.exit(reply);
     Console.say(
         exit == ExitCode.DONE
             ? "the %s with key %s is approved, and ends at %s"
                 .formatted(view.name(), view.key(), Instant.ofEpochSecond(view.notAfter()))
-            : Outcomes.sentence(view, exit, view.name()));
+            : RequestOutcomes.sentence(reply, view.name()));
     if (options.json()) {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("exit", exit.code());
@@ -176,19 +111,5 @@ public final class GrantCommand implements Callable<Integer> {
       Console.print(view.id());
     }
     return exit.code();
-  }
-
-  private static ExitCode exit(Answer answer) {
-    if (Submitter.isApproved(answer)) {
-      return ExitCode.DONE;
-    }
-    if (answer.status().hasEnded()) {
-      return ExitCode.REFUSED;
-    }
-    return answer.status().canSucceed() ? ExitCode.PENDING : ExitCode.CANNOT_SUCCEED;
-  }
-
-  private static CommandFailure usage(String message) {
-    return new CommandFailure(ExitCode.LOCAL, message);
   }
 }

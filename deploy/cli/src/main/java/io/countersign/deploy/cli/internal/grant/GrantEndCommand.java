@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli.internal.grant;
 
 import io.countersign.admin.internal.session.RequestIds;
+import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Grants;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -36,7 +36,7 @@ final class GrantEndCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     String digits = RequestIds.digits(id);
     try (Session session = Session.current(options.existing(), Console::say)) {
-      RequestView view = FrozenSigning.view(Grants.end(session.access(), digits));
+      RequestView view = RequestOutcomes.view(Grants.end(session.access(), digits));
       if (options.json()) {
         Console.json(view);
       } else {

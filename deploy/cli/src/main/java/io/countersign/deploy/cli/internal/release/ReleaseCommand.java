@@ -5,6 +5,7 @@ import io.countersign.admin.internal.file.InputFile;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.release.PackageCheck;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.sign.JobSigning;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -12,7 +13,6 @@ import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.licence.Bundle;
@@ -118,7 +118,7 @@ public final class ReleaseCommand implements Callable<Integer> {
                 OutputFile.Existing.forced(force),
                 CommandInputs.of(options, source.path()))
             .apartFromJson(options.json());
-    if (!FrozenSigning.isPending(target)) {
+    if (!JobSigning.isPending(target)) {
       target.requireReplaceable(content -> false);
     }
     try (Session session = Session.current(options.existing(), Console::say);

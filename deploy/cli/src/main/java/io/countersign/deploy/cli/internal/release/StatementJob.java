@@ -3,14 +3,15 @@ package io.countersign.deploy.cli.internal.release;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.sign.JobSigning;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.Reply;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.EndConverter;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
-import io.countersign.deploy.cli.internal.session.FrozenSigning;
-import io.countersign.deploy.client.SigningOutcome;
+import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
@@ -30,7 +31,7 @@ import picocli.CommandLine.TypeConversionException;
  * @param until the option as typed, since a duration gives another end in each run
  */
 record StatementJob(Ring.KeySet key, Statement statement, String until, Delivery delivery)
-    implements FrozenSigning.Job {
+    implements JobSigning.Job {
   static final String EXITS =
       "A repeated command resumes its request. The exit codes are those of 'sign'.";
 
@@ -80,8 +81,7 @@ record StatementJob(Ring.KeySet key, Statement statement, String until, Delivery
   }
 
   @Override
-  public void attach(Prepared prepared, SigningOutcome.Signed signed)
-      throws IOException, InterruptedException {
+  public void attach(Prepared prepared, Reply signed) throws IOException, InterruptedException {
     delivery.write(
         Statement.ofSigningInput(prepared.content())
             .unsigned(key.publicKey())
@@ -92,7 +92,9 @@ record StatementJob(Ring.KeySet key, Statement statement, String until, Delivery
   /** Runs the job, prints its outcome and returns the exit code. */
   int report(Session session, RequestOptions request, OutputFile output, String field, boolean json)
       throws IOException, InterruptedException {
-    return new FrozenSigning(session, request)
-        .report(key.name(), new SignatureOutput(output, Optional.empty()), this, field, json);
+    Reply reply =
+        new JobSigning(session, request.signing(), request.waitTime())
+            .run(key.name(), output, this);
+    return Outcomes.report(reply, field, new SignatureOutput(output, Optional.empty()), json);
   }
 }

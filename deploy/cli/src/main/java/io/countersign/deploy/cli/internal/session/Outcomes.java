@@ -3,21 +3,22 @@ package io.countersign.deploy.cli.internal.session;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.client.Outcome;
+import io.countersign.client.internal.PendingRequests;
+import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
-import io.countersign.deploy.client.SigningOutcome;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Maps the outcome of a signing request to an exit code and a message. */
+/** The outcome of a signing request as an exit code and a message. */
 public final class Outcomes {
   private Outcomes() {}
 
-  public static ExitCode exit(SigningOutcome outcome) {
-    return FailureHandler.exit(RequestOutcomes.of(outcome));
+  public static ExitCode exit(Reply outcome) {
+    return FailureHandler.exit(outcome.outcome());
   }
 
   /**
@@ -28,11 +29,11 @@ public final class Outcomes {
    * @return the exit code
    */
   public static int report(
-      SigningOutcome outcome, String document, String field, SignatureOutput target, boolean json) {
-    RequestView view = outcome.view();
+      Reply outcome, String document, String field, SignatureOutput target, boolean json) {
+    RequestView view = RequestOutcomes.view(outcome.answer());
     ExitCode exit = exit(outcome);
     boolean done = exit == ExitCode.DONE;
-    Console.say(sentence(view, exit, document));
+    Console.say(RequestOutcomes.sentence(outcome, document));
     if (json) {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("exit", exit.code());
@@ -48,6 +49,16 @@ public final class Outcomes {
       Console.print(target.signature().toString());
     }
     return exit.code();
+  }
+
+  /** As the other overload, under the name that the request has. */
+  public static int report(Reply reply, String field, SignatureOutput target, boolean json) {
+    return report(
+        reply,
+        PendingRequests.printable(RequestOutcomes.view(reply.answer()).name()),
+        field,
+        target,
+        json);
   }
 
   public static String sentence(RequestView view, ExitCode exit, String document) {

@@ -1,7 +1,4 @@
-/**
- * A requester's connection to the coordinator ({@link Session}), and the reporting of a signing
- * request's progress and outcome.
- */
+/** The printing of a signing request's outcome. */
 @NullMarked
 package io.countersign.deploy.cli.internal.session;
 

@@ -2,7 +2,10 @@ package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.sign.OpenPgpExport;
+import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.formats.PublicKeys;
 import io.countersign.client.internal.ssh.SshEncoding;
 import io.countersign.deploy.cli.CommandFailure;
@@ -10,6 +13,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -107,8 +111,7 @@ final class PublicKeyCommand implements Callable<Integer> {
       }
       ExitCode exit = ExitCode.DONE;
       if (openPgp) {
-        OpenPgpExport export = new OpenPgpExport(session, key, userId);
-        exit = export.run(request, target, options.json(), result);
+        exit = certify(new OpenPgpExport(session, key, userId), target, result);
       } else {
         export(key, target, result);
       }
@@ -119,6 +122,32 @@ final class PublicKeyCommand implements Callable<Integer> {
       }
       return exit.code();
     }
+  }
+
+  /** Writes the OpenPGP form, and adds it to the JSON result. */
+  private ExitCode certify(OpenPgpExport export, OutputFile target, Map<String, Object> result)
+      throws IOException, InterruptedException {
+    Reply reply =
+        export.run(
+            request.signing(),
+            request.waitTime(),
+            target,
+            armored -> {
+              result.put("openpgp", new String(armored, StandardCharsets.US_ASCII));
+              if (!options.json() || !target.isStandardOutput()) {
+                target.write(Octets.of(armored));
+              }
+            });
+    ExitCode exit = Outcomes.exit(reply);
+    Console.say(RequestOutcomes.sentence(reply, "the OpenPGP key " + export.fingerprint()));
+    result.put("fingerprint", export.fingerprint());
+    result.put("exit", exit.code());
+    result.put("id", reply.id());
+    result.put("state", reply.answer().status().state());
+    if (!reply.isDone() && !options.json()) {
+      Console.report(target, reply.id());
+    }
+    return exit;
   }
 
   /** Writes a form that needs no signature, and adds it to the JSON result. */

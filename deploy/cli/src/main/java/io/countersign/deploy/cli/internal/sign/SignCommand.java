@@ -1,17 +1,22 @@
 package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.internal.file.DocumentSource;
-import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.InputFile;
-import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.RecordSync;
-import io.countersign.admin.internal.session.RequestProgress;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.sign.FileJob;
+import io.countersign.admin.internal.sign.FormatJob;
+import io.countersign.admin.internal.sign.JobSigning;
+import io.countersign.admin.internal.sign.RawJob;
+import io.countersign.admin.internal.sign.RawSigning;
+import io.countersign.admin.internal.sign.SeveralFiles;
+import io.countersign.admin.internal.sign.SignatureTargets;
 import io.countersign.client.FileFormat;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
-import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.PendingRequests;
+import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -20,30 +25,19 @@ import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.Algorithms;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
-import io.countersign.deploy.client.Signing;
-import io.countersign.deploy.client.SigningOutcome;
+import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -71,8 +65,6 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 public final class SignCommand implements Callable<Integer> {
-  /** Part of the first release's answer to a request whose size is zero or unknown. */
-  private static final String FIRST_RELEASE_SIZE_REFUSAL = "size must be at least 1 octet";
 
   @Mixin private RingOptions options = new RingOptions();
 
@@ -144,7 +136,10 @@ public final class SignCommand implements Callable<Integer> {
     }
     List<DocumentSource> sources =
         files.size() < 2 ? List.of(source) : files.stream().map(DocumentSource::new).toList();
-    List<SignatureOutput> targets = targets(sources, format);
+    List<Path> inputs = CommandInputs.of(options, formats.inputs().toArray(Path[]::new));
+    List<SignatureOutput> targets =
+        new SignatureTargets(output, evidence.wanted(), force).of(sources, format, inputs);
+    targets.forEach(target -> target.signature().apartFromJson(options.json()));
     try (Session session = Session.current(options.existing(), Console::say)) {
       ExpiryNotice.print(session, options.existing());
       Ring.KeySet keySet = session.signingKey(key);
@@ -157,7 +152,9 @@ public final class SignCommand implements Callable<Integer> {
                   ? formatJob(session, format.get(), one, one.path(), targets.get(i), i == 0)
                   : rawJob(session, keySet, one, algorithm, targets.get(i)));
         }
-        return new SeveralFiles(session, key, jobs, request).sign(options.json());
+        return SeveralFilesReport.print(
+            new SeveralFiles(session, key, jobs, signing, request.waitTime()).sign(),
+            options.json());
       }
       if (format.isEmpty()) {
         return signOne(session, rawJob(session, keySet, source, algorithm, targets.get(0)));
@@ -165,61 +162,6 @@ public final class SignCommand implements Callable<Integer> {
       try (InputFile input = InputFile.of(source)) {
         return signOne(
             session, formatJob(session, format.get(), source, input.path(), targets.get(0), true));
-      }
-    }
-  }
-
-  /** Checks every destination, before the ring is contacted. */
-  private List<SignatureOutput> targets(List<DocumentSource> sources, Optional<FileFormat> format)
-      throws IOException {
-    UnaryOperator<String> naming = name -> name + ".sig";
-    if (format.isPresent()) {
-      SignatureFormat known = FormatSigning.checked(format.get());
-      naming = name -> known.output(name, format.get().options());
-      if (evidence.wanted()) {
-        FormatEvidence.supported(known);
-      }
-    }
-    if (sources.size() > 1) {
-      requireSeparateFiles(sources);
-    }
-    List<Path> inputs = new ArrayList<>(CommandInputs.of(options));
-    inputs.addAll(formats.inputs());
-    sources.forEach(source -> inputs.add(source.path()));
-    List<SignatureOutput> targets = new ArrayList<>();
-    for (DocumentSource source : sources) {
-      String name = output.isEmpty() ? source.defaultOutput(naming) : output;
-      SignatureOutput target = SignatureOutput.of(name, evidence.wanted(), force, inputs);
-      target.signature().apartFromJson(options.json());
-      for (SignatureOutput earlier : targets) {
-        if (earlier.signature().isSameAs(target.signature())) {
-          throw new CommandFailure(
-              ExitCode.LOCAL,
-              "%s and %s are the same file: name each input once"
-                  .formatted(earlier.signature(), target.signature()));
-        }
-      }
-      targets.add(target);
-    }
-    return targets;
-  }
-
-  private void requireSeparateFiles(List<DocumentSource> sources) throws IOException {
-    if (!output.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "--output names one file: leave it out, and each result goes beside its input");
-    }
-    Set<Path> seen = new HashSet<>();
-    for (DocumentSource source : sources) {
-      if (source.defaultOutput().equals(OutputFile.STANDARD_OUTPUT)
-          || !Files.isRegularFile(source.path().toRealPath())) {
-        throw new CommandFailure(
-            ExitCode.LOCAL, source.argument() + " is not a regular file: name only files");
-      }
-      if (!seen.add(source.path().toAbsolutePath().normalize())) {
-        throw new CommandFailure(
-            ExitCode.LOCAL, source.argument() + " is named twice: name each file once");
       }
     }
   }
@@ -257,9 +199,11 @@ public final class SignCommand implements Callable<Integer> {
   }
 
   private int signOne(Session session, FileJob job) throws IOException, InterruptedException {
-    job.requireWritable(FrozenSigning.isPending(job.target().signature()));
-    return new FrozenSigning(session, request)
-        .report(key, job.target(), job, "signature", options.json());
+    job.requireWritable(JobSigning.isPending(job.target().signature()));
+    Reply reply =
+        new JobSigning(session, request.signing(), request.waitTime())
+            .run(key, job.target().signature(), job);
+    return Outcomes.report(reply, "signature", job.target(), options.json());
   }
 
   /**
@@ -284,80 +228,17 @@ public final class SignCommand implements Callable<Integer> {
       Ring.KeySet keySet = session.signingKey(key);
       Document document =
           byDigest.isPresent() ? byDigest.get() : source.read(List.of(algorithm.hashAlgorithm()));
-      Requests.Wish wish =
-          new Requests.Wish(
+      PendingRequests.Spec spec =
+          RequestSpecs.of(
               document, name(source), keySet, algorithm, signing.mode(), signing.validity());
-      target.requireReplaceable(content -> !evidence.later() && isSignature(wish, content));
-      Requests requests = session.requests();
-      SigningOutcome outcome = sign(session, requests, wish);
-      if (outcome instanceof SigningOutcome.Signed signed) {
-        deliver(session, wish, signed, target);
-        requests.ended(wish);
-      }
+      Reply outcome =
+          new RawSigning(session, spec, target, evidence.later()).run(request.waitTime());
       return Outcomes.report(
           outcome,
-          Requests.printable(wish.name()),
+          PendingRequests.printable(spec.name()),
           evidence.later() ? "bundle" : "signature",
           target,
           options.json());
     }
-  }
-
-  private SigningOutcome sign(Session session, Requests requests, Requests.Wish wish)
-      throws IOException, InterruptedException {
-    try {
-      return new Signing(
-              session.api(), requests, Clock.systemUTC(), new RequestProgress(Console::say))
-          .run(wish, request.waitTime());
-    } catch (ApiException e) {
-      if (String.valueOf(e.getMessage()).contains(FIRST_RELEASE_SIZE_REFUSAL)) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
-            "this ring's coordinator is too old to sign a digest or an empty file: upgrade the"
-                + " ring's nodes");
-      }
-      throw e;
-    }
-  }
-
-  private static boolean isSignature(Requests.Wish wish, Octets octets) {
-    return SignatureVerifier.verify(
-        wish.key().modulus(),
-        wish.key().publicExponent(),
-        wish.algorithm(),
-        wish.document().digest(wish.algorithm()),
-        octets);
-  }
-
-  private void deliver(
-      Session session, Requests.Wish wish, SigningOutcome.Signed signed, SignatureOutput target)
-      throws InterruptedException {
-    boolean delivered = false;
-    try {
-      if (evidence.later()) {
-        target.signature().writePrivately(evidence(session, wish, signed));
-      } else {
-        target.signature().write(signed.signature(), content -> isSignature(wish, content));
-        if (target.evidence().isPresent()) {
-          target.evidence().get().writePrivately(evidence(session, wish, signed));
-        }
-      }
-      delivered = true;
-    } finally {
-      if (!delivered) {
-        Console.say(
-            "request "
-                + signed.view().id()
-                + " is signed, but the output could not be written. Its approvals are kept:"
-                + " fix the cause, and then repeat the command");
-      }
-    }
-  }
-
-  private static Octets evidence(Session session, Requests.Wish wish, SigningOutcome.Signed signed)
-      throws InterruptedException {
-    return VerifiedEvidence.fetch(
-            session, signed.view().id(), EvidenceFiles.subject(wish.document()), signed.signature())
-        .file();
   }
 }

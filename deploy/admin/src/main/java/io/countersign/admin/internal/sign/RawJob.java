@@ -1,13 +1,13 @@
-package io.countersign.deploy.cli.internal.sign;
+package io.countersign.admin.internal.sign;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.client.internal.Reply;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.SigningOutcome;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.policy.SigningRule;
@@ -16,13 +16,14 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.util.Map;
 
 /** A raw RSA signature in a batch or under a grant. */
-record RawJob(Session session, String key, String name, ToBeSigned document, SignatureOutput target)
+public record RawJob(
+    Session session, String key, String name, ToBeSigned document, SignatureOutput target)
     implements FileJob {
 
   /**
    * @param enclose false to send only the digest, if the key allows it
    */
-  static ToBeSigned toBeSigned(
+  public static ToBeSigned toBeSigned(
       Ring.KeySet key, String name, Document read, SignatureAlgorithm algorithm, boolean enclose) {
     String purpose = SigningRule.purposeFor(key.record(), read.content());
     boolean needed = !(purpose.equals(Purposes.DOCUMENT) && key.record().signsAnything());
@@ -58,11 +59,11 @@ record RawJob(Session session, String key, String name, ToBeSigned document, Sig
   }
 
   @Override
-  public void attach(Prepared prepared, SigningOutcome.Signed signed) throws InterruptedException {
+  public void attach(Prepared prepared, Reply signed) throws InterruptedException {
     // The signature is verified for what was prepared, which a pending file may have supplied.
     if (!prepared.toBeSigned().equals(document) && !isSignature(signed.signature())) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY, "the .pending file is not for " + name + ": delete it to ask again");
+      throw new AdminException(
+          Reason.INTEGRITY, "the .pending file is not for " + name + ": delete it to ask again");
     }
     target.signature().write(signed.signature(), this::isSignature);
     VerifiedEvidence.save(session, document, signed, target);

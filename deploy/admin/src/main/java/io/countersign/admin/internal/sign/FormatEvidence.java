@@ -1,13 +1,13 @@
-package io.countersign.deploy.cli.internal.sign;
+package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.VerificationException;
+import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.client.internal.formats.FormatVerifier;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceLimits;
 import io.countersign.protocol.evidence.Ring;
@@ -38,23 +38,20 @@ record FormatEvidence(String sentence, EvidenceReport report) {
       FormatVerifier verifier, Optional<Path> document, EvidenceFile evidence, Octets pin)
       throws IOException {
     WithEvidence format = supported(verifier.format());
-    AdminException failure = new CommandFailure(ExitCode.BAD_SIGNATURE, "it holds no signature");
+    VerificationException failure =
+        new VerificationException(Kind.BAD_SIGNATURE, "it holds no signature");
     for (WithEvidence.SignedBytes one : format.signedBytes(verifier.signature())) {
       EvidenceReport report;
       try {
         report = report(evidence, pin, one);
-      } catch (AdminException e) {
+      } catch (VerificationException e) {
         // A signature by another key says least about this evidence.
-        failure =
-            FailureHandler.exit(failure) == ExitCode.BAD_SIGNATURE
-                    || FailureHandler.exit(e) != ExitCode.WRONG_KEY
-                ? e
-                : failure;
+        failure = failure.kind() == Kind.BAD_SIGNATURE || e.kind() != Kind.WRONG_KEY ? e : failure;
         continue;
       }
       String sentence = verifier.verify(document, key(evidence, pin, report), Map.of());
       if (!format.covers(one, document, verifier.signature())) {
-        throw new CommandFailure(ExitCode.INTEGRITY, "the evidence is for another document");
+        throw new AdminException(Reason.INTEGRITY, "the evidence is for another document");
       }
       return new FormatEvidence(sentence, report);
     }
@@ -62,14 +59,14 @@ record FormatEvidence(String sentence, EvidenceReport report) {
   }
 
   /**
-   * @throws CommandFailure if evidence cannot be checked against a file of this format
+   * @throws AdminException if evidence cannot be checked against a file of this format
    */
   static WithEvidence supported(SignatureFormat format) {
     if (format instanceof WithEvidence supported) {
       return supported;
     }
-    throw new CommandFailure(
-        ExitCode.LOCAL, "--evidence does not work with the format " + format.name());
+    throw new AdminException(
+        Reason.LOCAL, "--evidence does not work with the format " + format.name());
   }
 
   private static EvidenceReport report(

@@ -1,18 +1,17 @@
-package io.countersign.deploy.cli.internal.sign;
+package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.formats.FormatSigning;
-import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.client.SigningOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
 /** A signature in a standard format. */
-final class FormatJob implements FileJob {
+public final class FormatJob implements FileJob {
   private final Session session;
   private final String name;
   private final FormatSigning signing;
@@ -23,7 +22,7 @@ final class FormatJob implements FileJob {
   /**
    * @param first true for the first file of a command, which tries the time-stamp authority for all
    */
-  FormatJob(
+  public FormatJob(
       Session session, String name, FormatSigning signing, SignatureOutput target, boolean first) {
     this.session = session;
     this.name = name;
@@ -52,7 +51,7 @@ final class FormatJob implements FileJob {
     Prepared prepared = signing.prepare();
     signing.rehearse(target.signature().stagingFolder(), first);
     if (prepared.state().containsKey(Prepared.NOTICE)) {
-      Console.say(name + ": " + prepared.state(Prepared.NOTICE));
+      session.listener().progress(name + ": " + prepared.state(Prepared.NOTICE));
     }
     return prepared;
   }
@@ -71,8 +70,7 @@ final class FormatJob implements FileJob {
   }
 
   @Override
-  public void attach(Prepared prepared, SigningOutcome.Signed signed)
-      throws IOException, InterruptedException {
+  public void attach(Prepared prepared, Reply signed) throws IOException, InterruptedException {
     if (!written) {
       target.signature().writeStaged(file -> signing.attach(prepared, signed.signature(), file));
     }

@@ -1,11 +1,10 @@
-package io.countersign.deploy.cli.internal.sign;
+package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.internal.file.SignatureOutput;
-import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import java.io.IOException;
 
 /** Signing one document into one output. */
-interface FileJob extends FrozenSigning.Job {
+public interface FileJob extends JobSigning.Job {
   /** Returns the document's name, as the user gave it. */
   String name();
 

@@ -7,11 +7,10 @@ import io.countersign.protocol.evidence.SignedRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.security.interfaces.RSAPublicKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * A request together with its {@link PendingFile}: resumed from that file, or made and stored there
@@ -20,8 +19,9 @@ import java.util.function.Consumer;
  * @param file absent if the request cannot be resumed
  * @param resumed true if an earlier run made it
  */
-public record FrozenRequest(
-    Optional<Path> file, SignedRequest request, List<Prepared> items, boolean resumed) {
+public record PreparedRequest(
+    Optional<Path> file, SignedRequest request, List<Prepared> items, boolean resumed)
+    implements StoredRequest {
   /** Produces the bytes to be signed. */
   @FunctionalInterface
   public interface Preparation {
@@ -38,7 +38,7 @@ public record FrozenRequest(
    * @param subject the inputs' digests and the options, which must be those in an existing file
    * @throws FormatException if the file is damaged, or for another subject, ring or requester
    */
-  public static FrozenRequest open(
+  public static PreparedRequest open(
       RingAccess access,
       String key,
       Optional<Path> file,
@@ -52,27 +52,23 @@ public record FrozenRequest(
       found.get().requireSubject(subject, file.get());
       SignedRequest request =
           found.get().verifiedRequest(access.ring(), access.requester(), key, file.get());
-      return new FrozenRequest(file, request, found.get().items(), true);
+      return new PreparedRequest(file, request, found.get().items(), true);
     }
     List<Prepared> items = preparation.prepare();
     SignedRequest request = requester.request(items.stream().map(Prepared::toBeSigned).toList());
     if (file.isPresent()) {
       new PendingFile(subject, request.jws().text(), items).create(file.get());
     }
-    return new FrozenRequest(file, request, items, false);
+    return new PreparedRequest(file, request, items, false);
   }
 
-  /** Submits a request that has one item, as {@link Submitter#run} does. */
-  public Answer submit(
-      RingAccess access, Optional<String> grant, Duration wait, Consumer<Answer> seen)
-      throws IOException, InterruptedException {
-    try {
-      return access
-          .submitter()
-          .run(request, items.get(0).toBeSigned().content(), grant, wait, seen);
-    } catch (ClientException e) {
-      throw rejected(e);
-    }
+  /** Returns the submission of a request that has one item. */
+  public SigningOperation.Submission submission(RingAccess access, Optional<String> grant) {
+    ToBeSigned item = items.get(0).toBeSigned();
+    RSAPublicKey key = access.keySet(request.request().key()).publicKey();
+    return (wait, seen) ->
+        Reply.verified(
+            access.submitter().run(request, item.content(), grant, wait, seen), key, item);
   }
 
   /**
@@ -81,12 +77,13 @@ public record FrozenRequest(
    *
    * @return the failure to throw
    */
+  @Override
   public ClientException rejected(ClientException failure) throws IOException {
     if (failure.status() / 100 != 4 || failure.transientFailure()) {
       return failure;
     }
     if (!resumed) {
-      remove();
+      forget();
       return failure;
     }
     return new ClientException(
@@ -95,8 +92,8 @@ public record FrozenRequest(
         failure.getMessage() + "; to make a new request, delete " + file.orElseThrow());
   }
 
-  /** Removes the file, once the result is safe or the request has failed for good. */
-  public void remove() throws IOException {
+  @Override
+  public void forget() throws IOException {
     if (file.isPresent()) {
       Files.deleteIfExists(file.get());
     }

@@ -1,7 +1,7 @@
-package io.countersign.deploy.cli.internal.sign;
+package io.countersign.admin.internal.sign;
 
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -26,7 +26,7 @@ import java.util.Optional;
  * Verifier for an RSA signature (RFC 8017) from any signer: PKCS#1 v1.5, or PSS with any salt
  * length. The encoded message only suggests the parameters; the JDK's verifier decides.
  */
-final class PlainSignature {
+public final class PlainSignature {
   /** The DER header and the first arcs of the object identifiers of NIST's hash functions. */
   private static final String NIST_HASH = "06096086480165030402";
 
@@ -55,7 +55,7 @@ final class PlainSignature {
 
   private record Candidate(String label, Signature verifier) {}
 
-  PlainSignature(RSAPublicKey key, byte[] signature) {
+  public PlainSignature(RSAPublicKey key, byte[] signature) {
     this.key = key;
     this.signature = signature.clone();
     this.bits = key.getModulus().bitLength() - 1;
@@ -80,14 +80,14 @@ final class PlainSignature {
       }
       return candidates.stream().filter(this::holds).map(Candidate::label).findFirst();
     } catch (GeneralSecurityException e) {
-      throw new CommandFailure(ExitCode.LOCAL, "this key cannot be used: " + e.getMessage());
+      throw new AdminException(Reason.LOCAL, "this key cannot be used: " + e.getMessage());
     }
   }
 
   /**
    * Returns the hash function if this key made the signature with one that has known collisions.
    */
-  Optional<String> brokenHash() {
+  public Optional<String> brokenHash() {
     for (Map.Entry<String, String> hash : BROKEN_HASHES.entrySet()) {
       if (isPkcs1With(hash.getValue())) {
         return Optional.of(hash.getKey());

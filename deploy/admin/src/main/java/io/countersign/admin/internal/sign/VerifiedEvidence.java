@@ -1,12 +1,12 @@
-package io.countersign.deploy.cli.internal.sign;
+package io.countersign.admin.internal.sign;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ToBeSigned;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.client.SigningOutcome;
+import io.countersign.client.internal.Reply;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Findings;
@@ -25,7 +25,7 @@ record VerifiedEvidence(Octets file, Findings findings) {
    *
    * @param id the whole id of the request
    * @param signature as the coordinator released it
-   * @throws CommandFailure if it does not show that this signature was made for this request
+   * @throws AdminException if it does not show that this signature was made for this request
    */
   static VerifiedEvidence fetch(Session session, String id, Subject document, Octets signature)
       throws InterruptedException {
@@ -36,22 +36,21 @@ record VerifiedEvidence(Octets file, Findings findings) {
                 EvidenceCheck.combine(
                     EvidenceFile.parse(bytes), session.ring().genesis(), document));
     if (!found.signature().octets().equals(signature) || !found.requestId().hex().equals(id)) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY, "the coordinator's evidence is for another signature or request");
+      throw new AdminException(
+          Reason.INTEGRITY, "the coordinator's evidence is for another signature or request");
     }
     return new VerifiedEvidence(Octets.of(bytes), found);
   }
 
   /** Fetches, checks and writes the evidence, if the target asks for it. */
-  static void save(
-      Session session, ToBeSigned bytes, SigningOutcome.Signed signed, SignatureOutput target)
+  static void save(Session session, ToBeSigned bytes, Reply signed, SignatureOutput target)
       throws InterruptedException {
     if (target.evidence().isPresent()) {
       Subject subject = new Subject(bytes.size(), algorithm -> bytes.digest());
       target
           .evidence()
           .get()
-          .writePrivately(fetch(session, signed.view().id(), subject, signed.signature()).file());
+          .writePrivately(fetch(session, signed.id(), subject, signed.signature()).file());
     }
   }
 }

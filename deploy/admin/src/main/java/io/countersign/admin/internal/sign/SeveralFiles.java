@@ -1,0 +1,195 @@
+package io.countersign.admin.internal.sign;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.client.ClientException;
+import io.countersign.client.FormatException;
+import io.countersign.client.Outcome;
+import io.countersign.client.SigningOptions;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.Batches;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.PreparedRequest;
+import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.SigningOperation;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The signing of several files, as one batch or each under a grant. */
+public final class SeveralFiles {
+
+  private final Session session;
+  private final String key;
+  private final List<FileJob> jobs;
+  private final SigningOptions options;
+  private final Duration wait;
+
+  /**
+   * The results, in the order of the jobs.
+   *
+   * @param batch its id; empty under a grant
+   */
+  public record Result(String batch, List<Entry> files) {}
+
+  /** The result for one file. */
+  public sealed interface Entry {
+    FileJob job();
+
+    /**
+     * Returns true if the file is written or refused, so that a later run has nothing to resume.
+     */
+    boolean hasEnded();
+  }
+
+  /** A file whose request was answered. If that is done, the result is written. */
+  public record Answered(FileJob job, Reply reply) implements Entry {
+    @Override
+    public boolean hasEnded() {
+      return reply.isDone() || reply.outcome() == Outcome.REFUSED;
+    }
+  }
+
+  /** A file whose request could not be made, or whose result could not be written. */
+  public record Failed(FileJob job, Exception cause) implements Entry {
+    @Override
+    public boolean hasEnded() {
+      return cause instanceof ApiException api && api.refused();
+    }
+  }
+
+  /** Work on one file, whose failure must not stop the others. */
+  @FunctionalInterface
+  private interface Step {
+    Reply run() throws IOException, InterruptedException;
+  }
+
+  public SeveralFiles(
+      Session session, String key, List<FileJob> jobs, SigningOptions options, Duration wait) {
+    this.session = session;
+    this.key = key;
+    this.jobs = jobs;
+    this.options = options;
+    this.wait = wait;
+  }
+
+  /** Submits or resumes the requests, waits, and writes each result. */
+  public Result sign() throws IOException, InterruptedException {
+    return options.grant().isPresent() ? underGrant() : asBatch();
+  }
+
+  private Result underGrant() throws IOException, InterruptedException {
+    for (FileJob job : jobs) {
+      job.requireWritable(JobSigning.isPending(job.target().signature()));
+    }
+    JobSigning signing = new JobSigning(session, options, wait);
+    List<Entry> results = new ArrayList<>();
+    for (FileJob job : jobs) {
+      Optional<Path> file = JobSigning.pendingFile(job.target().signature());
+      results.add(result(job, () -> signing.run(key, file, job)));
+    }
+    return new Result("", results);
+  }
+
+  private Result asBatch() throws IOException, InterruptedException {
+    PreparedRequest pending = open();
+    List<ToBeSigned> entries = pending.items().stream().map(Prepared::toBeSigned).toList();
+    List<Entry> results = new ArrayList<>();
+    // Each result is written while later entries are being signed.
+    SigningOperation.Submission submission =
+        (limit, seen) -> {
+          Batches.Result batch =
+              Batches.run(
+                  session.access(),
+                  pending.request(),
+                  entries,
+                  limit,
+                  seen,
+                  (slot, use) -> results.add(deliver(pending, slot, use)));
+          for (int slot = results.size(); slot < jobs.size(); slot++) {
+            results.add(deliver(pending, slot, batch.parent())); // The batch is not approved.
+          }
+          boolean ended = results.stream().allMatch(Entry::hasEnded);
+          return new Reply(ended ? Outcome.DONE : Outcome.PENDING, batch.parent());
+        };
+    Reply reply = new SigningOperation(pending, submission).run(wait, session.requestProgress());
+    if (!reply.isDone()) {
+      pending.file().ifPresent(file -> session.listener().progress("the batch is kept in " + file));
+    }
+    return new Result(reply.id(), results);
+  }
+
+  /** Writes the result for one file of a batch, if the answer is its signature. */
+  private Entry deliver(PreparedRequest pending, int slot, Answer answer)
+      throws InterruptedException {
+    FileJob job = jobs.get(slot);
+    Prepared prepared = pending.items().get(slot);
+    Reply outcome = Reply.verified(answer, session.key(key).publicKey(), prepared.toBeSigned());
+    return result(
+        job,
+        () -> {
+          if (outcome.isDone()) {
+            job.attach(prepared, outcome);
+          }
+          return outcome;
+        });
+  }
+
+  /** The batch's pending file is that of the first output. */
+  private PreparedRequest open() throws IOException, InterruptedException {
+    OutputFile first = jobs.get(0).target().signature();
+    boolean resumed = JobSigning.isPending(first);
+    Map<String, String> subject = new HashMap<>();
+    for (int i = 0; i < jobs.size(); i++) {
+      FileJob job = jobs.get(i);
+      job.requireWritable(resumed);
+      String prefix = "file " + (i + 1) + ": ";
+      job.subject().forEach((name, value) -> subject.put(prefix + name, value));
+    }
+    PreparedRequest pending =
+        PreparedRequest.open(
+            session.access(),
+            key,
+            JobSigning.pendingFile(first),
+            subject,
+            this::prepare,
+            entries -> Batches.request(session.access(), key, entries, options));
+    if (pending.items().size() != jobs.size()) {
+      throw new AdminException(
+          Reason.INTEGRITY, "the .pending file is for other files: delete it to ask again");
+    }
+    return pending;
+  }
+
+  private List<Prepared> prepare() throws IOException, InterruptedException {
+    List<Prepared> all = new ArrayList<>();
+    for (FileJob job : jobs) {
+      try {
+        all.add(job.prepare());
+      } catch (FormatException e) {
+        throw Causes.of(e).startsWith(job.name() + " ")
+            ? e
+            : new FormatException(e.kind(), job.name() + ": " + e.getMessage());
+      }
+    }
+    return all;
+  }
+
+  private static Entry result(FileJob job, Step step) throws InterruptedException {
+    try {
+      return new Answered(job, step.run());
+    } catch (IOException | AdminException | FormatException | ClientException | ApiException e) {
+      return new Failed(job, e);
+    }
+  }
+}

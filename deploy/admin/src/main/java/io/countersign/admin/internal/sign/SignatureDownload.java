@@ -1,0 +1,91 @@
+package io.countersign.admin.internal.sign;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.SignatureOutput;
+import io.countersign.admin.internal.session.RequestIds;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.Reply;
+import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.client.Document;
+import io.countersign.protocol.offline.Subject;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The signature of an earlier request, which is verified against its evidence.
+ *
+ * @param first the request's state when it was found
+ */
+public record SignatureDownload(Session session, String id, RequestView first) {
+  /** Finds a request for a signature by its id, or a unique prefix. */
+  public static SignatureDownload of(Session session, String request) throws InterruptedException {
+    String id = RequestIds.resolve(request, session.api());
+    RequestView first = session.api().show(id, Duration.ZERO);
+    if (session.ring().key(first.key()).filter(key -> key.record().unwraps()).isPresent()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "request %s unwraps a secret for the process that made it, and has no signature: see it with 'countersign status'"
+              .formatted(id));
+    }
+    if (List.of(RequestView.APPROVED, RequestView.COMPLETED).contains(first.state())) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "request "
+              + id
+              + " is a batch or grant, which has no signature itself: give the id of a request"
+              + " under it, from 'countersign status'");
+    }
+    return new SignatureDownload(session, id, first);
+  }
+
+  /**
+   * Waits for the signature, verifies it and writes it.
+   *
+   * @param source the document that the request must be for
+   */
+  public Reply run(Optional<DocumentSource> source, SignatureOutput target, Duration wait)
+      throws IOException, InterruptedException {
+    Subject subject = subject(source, first);
+    Answer answer = session.follow(first, wait);
+    Reply reply = Reply.of(answer, answer.isSigned());
+    if (reply.isDone()) {
+      VerifiedEvidence verified = VerifiedEvidence.fetch(session, id, subject, reply.signature());
+      if (!verified.findings().request().name().equals(first.name())) {
+        throw new AdminException(
+            Reason.INTEGRITY, "the coordinator shows another name than the request has");
+      }
+      target.signature().write(reply.signature());
+      if (target.evidence().isPresent()) {
+        target.evidence().get().writePrivately(verified.file());
+      }
+    }
+    return reply;
+  }
+
+  /**
+   * Returns the size and digest that the coordinator reports, after comparing the digest with the
+   * user's copy if there is one. The evidence must then confirm them.
+   */
+  private static Subject subject(Optional<DocumentSource> source, RequestView view)
+      throws IOException {
+    Octets digest = Octets.ofHex(view.digest());
+    if (source.isPresent()) {
+      SignatureAlgorithm algorithm = SignatureAlgorithm.fromLabel(view.algorithm());
+      Document own = source.get().read(List.of(algorithm.hashAlgorithm()));
+      if (!own.digest(algorithm).equals(digest)) {
+        throw new AdminException(
+            Reason.INTEGRITY,
+            "%s is not the document of request %s, which is for '%s': check the id and the file"
+                .formatted(source.get().argument(), view.id(), view.name()));
+      }
+    }
+    return new Subject(view.size(), wanted -> digest);
+  }
+}

@@ -1,0 +1,81 @@
+package io.countersign.admin.internal.sign;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.file.SignatureOutput;
+import io.countersign.client.FileFormat;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.formats.FormatSigning;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * The rule for where the signatures of documents go.
+ *
+ * @param output a single document's destination, or empty for the usual name beside each document
+ * @param force true to replace existing files
+ */
+public record SignatureTargets(String output, boolean evidence, boolean force) {
+  /** Checks every destination, before the ring is contacted. */
+  public List<SignatureOutput> of(
+      List<DocumentSource> sources, Optional<FileFormat> format, List<Path> otherInputs)
+      throws IOException {
+    UnaryOperator<String> naming = name -> name + ".sig";
+    if (format.isPresent()) {
+      SignatureFormat known = FormatSigning.checked(format.get());
+      naming = name -> known.output(name, format.get().options());
+      if (evidence) {
+        FormatEvidence.supported(known);
+      }
+    }
+    if (sources.size() > 1) {
+      requireSeparateFiles(sources);
+    }
+    List<Path> inputs = new ArrayList<>(otherInputs);
+    sources.forEach(source -> inputs.add(source.path()));
+    List<SignatureOutput> targets = new ArrayList<>();
+    for (DocumentSource source : sources) {
+      String name = output.isEmpty() ? source.defaultOutput(naming) : output;
+      SignatureOutput target = SignatureOutput.of(name, evidence, force, inputs);
+      for (SignatureOutput earlier : targets) {
+        if (earlier.signature().isSameAs(target.signature())) {
+          throw new AdminException(
+              Reason.LOCAL,
+              "%s and %s are the same file: name each input once"
+                  .formatted(earlier.signature(), target.signature()));
+        }
+      }
+      targets.add(target);
+    }
+    return targets;
+  }
+
+  private void requireSeparateFiles(List<DocumentSource> sources) throws IOException {
+    if (!output.isEmpty()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "--output names one file: leave it out, and each result goes beside its input");
+    }
+    Set<Path> seen = new HashSet<>();
+    for (DocumentSource source : sources) {
+      if (source.defaultOutput().equals(OutputFile.STANDARD_OUTPUT)
+          || !Files.isRegularFile(source.path().toRealPath())) {
+        throw new AdminException(
+            Reason.LOCAL, source.argument() + " is not a regular file: name only files");
+      }
+      if (!seen.add(source.path().toAbsolutePath().normalize())) {
+        throw new AdminException(
+            Reason.LOCAL, source.argument() + " is named twice: name each file once");
+      }
+    }
+  }
+}

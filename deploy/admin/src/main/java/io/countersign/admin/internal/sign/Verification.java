@@ -1,0 +1,246 @@
+package io.countersign.admin.internal.sign;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.InputFile;
+import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.file.SignatureInput;
+import io.countersign.admin.internal.file.VerificationException;
+import io.countersign.admin.internal.file.VerificationException.Kind;
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.formats.FormatVerifier;
+import io.countersign.deploy.client.Document;
+import io.countersign.deploy.review.internal.EvidenceLimits;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.EvidenceReport;
+import io.countersign.protocol.offline.Subject;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The offline check of one signature, whose format, scheme and hash function are detected. */
+public final class Verification {
+  private static final String NAMESPACE = "namespace";
+
+  private final String file;
+  private final Path signatureFile;
+  private final Optional<String> namespace;
+  private final Path publicKey;
+  private final Path evidence;
+  private final TrustedRing ring;
+
+  /** Read only once, because the file may be a pipe. */
+  private @Nullable RSAPublicKey givenKey;
+
+  /** The source of the hash of the trusted ring's first record. Only evidence needs it. */
+  @FunctionalInterface
+  public interface TrustedRing {
+    Octets pin() throws IOException;
+  }
+
+  /**
+   * The verdict.
+   *
+   * @param failure empty for a good signature
+   */
+  public record Result(
+      String sentence, Optional<EvidenceReport> evidence, Optional<AdminException> failure) {
+    Result(String sentence, Optional<EvidenceReport> evidence) {
+      this(sentence, evidence, Optional.empty());
+    }
+  }
+
+  /**
+   * An empty path stands for a file that is not given.
+   *
+   * @param file the document, as for {@link DocumentSource}
+   * @param signatureFile not given if the document holds its own signature
+   * @param namespace the one that an SSH signature must have
+   * @param publicKey given unless {@code evidence} is
+   */
+  public Verification(
+      String file,
+      Path signatureFile,
+      Optional<String> namespace,
+      Path publicKey,
+      Path evidence,
+      TrustedRing ring) {
+    this.file = file;
+    this.signatureFile = signatureFile;
+    this.namespace = namespace;
+    this.publicKey = publicKey;
+    this.evidence = evidence;
+    this.ring = ring;
+  }
+
+  /**
+   * Runs the check.
+   *
+   * @throws AdminException if the inputs allow no verdict
+   */
+  public Result run() throws IOException {
+    boolean proven = !evidence.toString().isEmpty();
+    if (proven != publicKey.toString().isEmpty()) {
+      throw new AdminException(
+          Reason.LOCAL, "give either --public-key PEM or --evidence EVIDENCE with --ring");
+    }
+    boolean alone = signatureFile.toString().isEmpty();
+    Optional<PlainSignature> bare =
+        proven || namespace.isPresent() ? Optional.empty() : bareSignature();
+    if (bare.isPresent()) {
+      try (InputStream document = new DocumentSource(file).open()) {
+        Optional<String> algorithm = bare.get().verify(document);
+        if (algorithm.isPresent()) {
+          return good(algorithm.get());
+        }
+      }
+    }
+    Optional<FormatVerifier> verifier = FormatVerifier.of(alone ? Path.of(file) : signatureFile);
+    if (namespace.isPresent()
+        && verifier.filter(found -> found.format().parameters().contains(NAMESPACE)).isEmpty()) {
+      throw new AdminException(Reason.LOCAL, "--namespace is for SSH signatures: leave it out");
+    }
+    if (verifier.isPresent() && alone) {
+      return inFormat(verifier.get(), Optional.empty(), proven);
+    }
+    if (verifier.isPresent()) {
+      try (InputFile document = InputFile.of(new DocumentSource(file))) {
+        return inFormat(verifier.get(), Optional.of(document.path()), proven);
+      }
+    }
+    if (alone) {
+      throw new AdminException(
+          Reason.LOCAL, file + " holds no signature of its own: give FILE, then SIGNATURE");
+    }
+    if (bare.isPresent()) {
+      return bad(bare.get());
+    }
+    return proven ? withEvidence() : withKey();
+  }
+
+  /**
+   * Returns the signature if its file is as long as the key's modulus, and the document can be read
+   * again. It is tried before the formats, which load Bouncy Castle and double the command's time.
+   */
+  private Optional<PlainSignature> bareSignature() throws IOException {
+    return Files.isRegularFile(signatureFile)
+            && Files.size(signatureFile) == signatureLength()
+            && !file.equals("-")
+            && Files.isRegularFile(Path.of(file))
+        ? Optional.of(new PlainSignature(givenKey(), Files.readAllBytes(signatureFile)))
+        : Optional.empty();
+  }
+
+  private RSAPublicKey givenKey() throws IOException {
+    if (givenKey == null) {
+      givenKey = PublicKeyFile.read(publicKey);
+    }
+    return givenKey;
+  }
+
+  private int signatureLength() throws IOException {
+    return (givenKey().getModulus().bitLength() + 7) / 8;
+  }
+
+  private Result inFormat(FormatVerifier verifier, Optional<Path> document, boolean proven)
+      throws IOException {
+    try {
+      if (proven) {
+        Octets pin = ring.pin();
+        FormatEvidence found =
+            FormatEvidence.check(verifier, document, EvidenceFiles.read(evidence), pin);
+        return new Result(found.sentence(), Optional.of(found.report()));
+      }
+      Map<String, String> parameters =
+          namespace.map(text -> Map.of(NAMESPACE, text)).orElse(Map.of());
+      return new Result(verifier.verify(document, givenKey(), parameters), Optional.empty());
+    } catch (FormatException e) {
+      return failed(failure(e));
+    } catch (AdminException refused) {
+      return failed(refused);
+    }
+  }
+
+  private Result withEvidence() throws IOException {
+    Octets pin = ring.pin();
+    Document read = EvidenceFiles.document(file);
+    Subject document = EvidenceFiles.subject(read);
+    try {
+      Octets signature = SignatureInput.read(signatureFile, length -> length % 128 == 0);
+      EvidenceFile given = EvidenceFiles.read(evidence);
+      EvidenceReport found =
+          EvidenceFiles.checked(
+              () ->
+                  EvidenceLimits.require(
+                      given,
+                      EvidenceCheck.report(given, pin, document, Optional.of(signature)),
+                      read.content()));
+      return new Result(
+          "good " + found.findings().request().alg() + " signature", Optional.of(found));
+    } catch (AdminException refused) {
+      return failed(refused);
+    }
+  }
+
+  private Result withKey() throws IOException {
+    int size = signatureLength();
+    try (InputStream document = new DocumentSource(file).open()) {
+      Octets bytes = SignatureInput.read(signatureFile, length -> length == size);
+      if (bytes.length() != size) {
+        return failed(
+            new VerificationException(
+                Kind.WRONG_KEY,
+                "the signature has %d bytes, one of this key has %d: it was made with another key, or cut"
+                    .formatted(bytes.length(), size)));
+      }
+      PlainSignature signature = new PlainSignature(givenKey(), bytes.toByteArray());
+      Optional<String> algorithm = signature.verify(document);
+      return algorithm.isPresent() ? good(algorithm.get()) : bad(signature);
+    } catch (AdminException refused) {
+      return failed(refused);
+    }
+  }
+
+  private Result good(String algorithm) {
+    return new Result("good " + algorithm + " signature", Optional.empty());
+  }
+
+  private Result bad(PlainSignature signature) {
+    return failed(
+        new VerificationException(Kind.BAD_SIGNATURE, "bad signature: " + whyBad(signature)));
+  }
+
+  private static String whyBad(PlainSignature signature) {
+    return signature
+        .brokenHash()
+        .map(hash -> "this key made it with " + hash + ", which is not accepted: ask for SHA-256")
+        .orElse("the document or the signature was changed, or another key made it");
+  }
+
+  private static AdminException failure(FormatException e) {
+    String message = String.valueOf(e.getMessage());
+    return switch (e.kind()) {
+      case INPUT -> new AdminException(Reason.LOCAL, message);
+      case CHANGED -> new VerificationException(Kind.ALTERED, message);
+      case BAD_SIGNATURE -> new VerificationException(Kind.BAD_SIGNATURE, message);
+      case WRONG_KEY -> new VerificationException(Kind.WRONG_KEY, message);
+    };
+  }
+
+  /** Returns a failed check as the verdict. Local errors are rethrown. */
+  private static Result failed(AdminException failure) {
+    if (failure.reason() == Reason.LOCAL) {
+      throw failure;
+    }
+    return new Result(String.valueOf(failure.getMessage()), Optional.empty(), Optional.of(failure));
+  }
+}
