@@ -161,6 +161,7 @@
                     <param>io.countersign.protocol.evidence.internal.Mandate*</param>
                     <param>io.countersign.protocol.evidence.internal.Quorum*</param>
                     <param>io.countersign.protocol.evidence.internal.RequesterRights</param>
+                    <param>io.countersign.protocol.evidence.internal.RequestKind*</param>
                     <param>io.countersign.protocol.evidence.internal.Use</param>
                     <param>io.countersign.protocol.evidence.internal.delegation.*</param>
                   </targetClasses>
@@ -171,6 +172,7 @@
                     <param>io.countersign.protocol.evidence.Signed*Test</param>
                     <param>io.countersign.protocol.evidence.internal.DisjointTest</param>
                     <param>io.countersign.protocol.evidence.internal.LocalChangeTest</param>
+                    <param>io.countersign.protocol.evidence.internal.RequestKindTest</param>
                     <param>io.countersign.protocol.offline.MandateTest</param>
                   </targetTests>
                 </configuration>

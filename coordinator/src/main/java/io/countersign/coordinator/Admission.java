@@ -12,8 +12,8 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
-import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
@@ -67,7 +67,7 @@ public final class Admission {
 
   private static void requireUnlockable(
       SigningRequest request, Optional<Octets> content, Ring ring) {
-    if (request.purpose().equals(Grant.PURPOSE)
+    if (RequestKind.of(request) == RequestKind.GRANT
         && ring.policy().custody().unlock(request.key()).equals(Custody.Storage.REQUEST)) {
       throw new EvidenceException(
           "unlock:grant",

@@ -4,10 +4,10 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.OwnerConsent;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
@@ -41,7 +41,7 @@ final class OrderHold {
 
   /** Returns the hold for a record or an owner's consent, if it gives the key such work. */
   static Optional<OrderHold> ofChange(Ring ring, SigningRequest request, @Nullable Octets content) {
-    if (content == null || !request.purpose().equals(Purposes.ADMIN)) {
+    if (content == null || RequestKind.of(request) != RequestKind.ADMIN) {
       return Optional.empty();
     }
     byte[] bytes = content.toByteArray();

@@ -9,7 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
-import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
@@ -195,7 +195,7 @@ final class ShareLock implements AutoCloseable {
       }
     } else if (isFor(Storage.ARMING)) {
       throw locked("unlock:arming");
-    } else if (approved.request().purpose().equals(Grant.PURPOSE)) {
+    } else if (RequestKind.of(approved.request()) == RequestKind.GRANT) {
       throw new RefusalException(
           Code.NOT_AUTHORIZED,
           "unlock:grant",

@@ -1,7 +1,7 @@
 package io.countersign.protocol.evidence;
 
-import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
@@ -43,13 +43,26 @@ public record MachineRule(
     if (!allowsKey(request.key())) {
       return Optional.of("key " + request.key());
     }
-    if (request.purpose().equals(Batch.PURPOSE)) {
-      return Optional.empty();
-    }
-    if (request.purpose().equals(Grant.PURPOSE)) {
-      return purposes.contains(Grant.PURPOSE) ? Optional.empty() : Optional.of("purpose grant");
-    }
-    if (!allowsPurpose(request)) {
+    return switch (RequestKind.of(request).approvers()) {
+      case ORDINARY, WITH_OWN_CARD -> documentMismatch(request, true);
+      case NAMING_PURPOSE_OR_ADMIN_KEY ->
+          documentMismatch(request, request.key().equals(RingRecord.SWA));
+      case NAMING_PURPOSE_OR_KEY -> documentMismatch(request, !keys.isEmpty());
+      case PER_ENTRY -> Optional.empty();
+      case IN_ADVANCE ->
+          purposes.contains(request.purpose())
+              ? Optional.empty()
+              : Optional.of("purpose " + request.purpose());
+    };
+  }
+
+  /**
+   * Matches the purpose and the document's name.
+   *
+   * @param byDefault true if an empty list of purposes matches this request
+   */
+  private Optional<String> documentMismatch(SigningRequest request, boolean byDefault) {
+    if (!purposes.contains(request.purpose()) && !(purposes.isEmpty() && byDefault)) {
       return Optional.of("purpose " + request.purpose());
     }
     return allowsName(request.name()) ? Optional.empty() : Optional.of("the document's name");
@@ -84,14 +97,6 @@ public record MachineRule(
     return allowsKey(RingRecord.SWA)
         ? List.of(Grant.PURPOSE)
         : List.of(Purposes.ADMIN, Grant.PURPOSE);
-  }
-
-  private boolean allowsPurpose(SigningRequest request) {
-    boolean revision =
-        request.purpose().equals(Purposes.ADMIN) && !request.key().equals(RingRecord.SWA);
-    boolean unnamedUnwrap = request.purpose().equals(Purposes.UNWRAP) && keys.isEmpty();
-    return purposes.contains(request.purpose())
-        || (purposes.isEmpty() && !revision && !unnamedUnwrap);
   }
 
   /** Matches the literal parts from left to right, so no pattern causes backtracking. */

@@ -1,9 +1,9 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.DissentV2;
-import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.Via;
 import java.time.Instant;
@@ -131,7 +131,8 @@ public record SignedDissent(Jws jws, Dissent dissent) {
     if (!dissent.act().equals(Dissent.REFUSE)) {
       return Optional.of("a withdrawal is not a veto");
     }
-    if (!ring.settings(request.key()).veto() && !request.purpose().equals(Grant.PURPOSE)) {
+    if (!ring.settings(request.key()).veto()
+        && RequestKind.of(request).approvers() != RequestKind.Approvers.IN_ADVANCE) {
       return Optional.of("key " + request.key() + " allows no veto");
     }
     if (ring.policy().kind(dissent.agent()) != AgentKind.PERSON) {

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.x509.TbsCrl;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -41,15 +42,15 @@ public record SigningInput(Ring.KeySet key, Octets id, SigningRequest request, O
     SigningRequest request = signed.request();
     boolean concerned =
         !key.name().equals(RingRecord.SWA)
-            && (request.purpose().equals(ContentKind.X509.purpose())
-                || request.purpose().equals(ContentKind.CRL.purpose()));
+            && (RequestKind.of(request) == RequestKind.X509
+                || RequestKind.of(request) == RequestKind.CRL);
     return content
         .filter(bytes -> concerned)
         .map(bytes -> new SigningInput(key, signed.id(), request, bytes));
   }
 
   boolean isCrl() {
-    return request.purpose().equals(ContentKind.CRL.purpose());
+    return RequestKind.of(request) == RequestKind.CRL;
   }
 
   /** Returns the TBSCertificate, if signing it as requested makes a valid certificate. */

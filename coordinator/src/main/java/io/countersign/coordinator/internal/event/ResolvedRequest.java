@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.evidence.internal.SigningModes;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
@@ -77,7 +78,10 @@ public final class ResolvedRequest {
 
   /** Returns true if the request ends with sealed partial decryptions, and not with a signature. */
   public boolean isUnwrap() {
-    return UnwrapDocument.isRequested(request());
+    return switch (RequestKind.of(request()).action()) {
+      case DECRYPT -> true;
+      case SIGN, AUTHORIZE_USES, OPEN_SHARE, REFUSE -> false;
+    };
   }
 
   /**

@@ -73,7 +73,7 @@ public final class AutomaticRecord {
   /** Returns true if a request is a coordinator's, and declares an automatic record. */
   public static boolean isDeclared(Ring ring, SigningRequest request) {
     return request.key().equals(RingRecord.SWA)
-        && request.purpose().equals(Purposes.ADMIN)
+        && RequestKind.of(request) == RequestKind.ADMIN
         && NAME.matcher(request.name()).matches()
         && ring.formatVersion() >= AccessPolicy.RECORD_VERSION
         && ring.party(request.requester()).filter(p -> p.role() == Role.COORDINATOR).isPresent();

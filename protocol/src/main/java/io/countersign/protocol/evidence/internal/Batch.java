@@ -2,7 +2,6 @@ package io.countersign.protocol.evidence.internal;
 
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
@@ -15,7 +14,7 @@ import java.util.Optional;
  * @param entries 1 to {@link #MAX_ENTRIES} documents; an entry's index is its slot
  */
 public record Batch(int v, List<Entry> entries) implements Mandate.Terms {
-  public static final String PURPOSE = "batch";
+  public static final String PURPOSE = RequestKind.BATCH.purpose();
   public static final int VERSION = 1;
   public static final int MAX_ENTRIES = 1000;
 
@@ -51,7 +50,7 @@ public record Batch(int v, List<Entry> entries) implements Mandate.Terms {
     for (Entry entry : entries) {
       Mandate.requireUsable(entry.purpose(), PURPOSE);
       check(
-          entry.purpose().equals(Purposes.DOCUMENT) || entry.enclosed().isPresent(),
+          RequestKind.of(entry.purpose()) == RequestKind.DOCUMENT || entry.enclosed().isPresent(),
           "an entry of purpose " + entry.purpose() + " needs its content");
     }
   }

@@ -3,7 +3,6 @@ package io.countersign.protocol.evidence.internal;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.OwnerConsent;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -48,7 +47,7 @@ public record ConsentVotes(String request, int attempt, String mode, int row, Li
       SignedRequest signed = SignedRequest.verified(request, ring);
       SigningRequest asked = signed.request();
       check(
-          asked.key().equals(key.name()) && asked.purpose().equals(Purposes.ADMIN),
+          asked.key().equals(key.name()) && RequestKind.of(asked) == RequestKind.ADMIN,
           "it was not requested as a consent");
       signed.requireContent(document);
       SessionHeader header = header(key, signed);

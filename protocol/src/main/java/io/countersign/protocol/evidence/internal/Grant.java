@@ -26,7 +26,7 @@ public record Grant(
     long notAfter,
     int count)
     implements Mandate.Terms {
-  public static final String PURPOSE = "grant";
+  public static final String PURPOSE = RequestKind.GRANT.purpose();
   public static final int VERSION = 1;
   public static final int MAX_COUNT = 10_000;
 

@@ -3,7 +3,6 @@ package io.countersign.protocol.evidence.internal;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -56,12 +55,7 @@ public final class Mandate {
 
   /** Tells whether a request is for a batch or a grant. */
   public static boolean isMandate(SigningRequest request) {
-    return isPurpose(request.purpose());
-  }
-
-  /** Tells whether a purpose is {@code batch} or {@code grant}. No key has either. */
-  public static boolean isPurpose(String purpose) {
-    return purpose.equals(Batch.PURPOSE) || purpose.equals(Grant.PURPOSE);
+    return RequestKind.of(request).content() == RequestKind.Content.MANDATE;
   }
 
   /**
@@ -105,7 +99,7 @@ public final class Mandate {
         "the content must be enclosed, and have at most 1 MiB: make smaller batches");
     byte[] bytes = content.toByteArray();
     parent.requireContent(bytes);
-    if (request.purpose().equals(Batch.PURPOSE)) {
+    if (RequestKind.of(request) == RequestKind.BATCH) {
       Batch batch = Json.read(Batch.PURPOSE, bytes, Batch.class);
       return new Mandate(parent, content, batch, requests(parent, batch));
     }
@@ -249,8 +243,7 @@ public final class Mandate {
    */
   static void requireUsable(String purpose, String kind) {
     check(
-        Purposes.KNOWN.contains(purpose)
-            && !List.of(Purposes.ADMIN, Purposes.UNWRAP).contains(purpose),
+        RequestKind.of(purpose).isCoverable(),
         kind,
         "a " + kind + " cannot cover the purpose '" + Name.printable(purpose) + "'");
   }

@@ -120,7 +120,7 @@ public record MemberCertificate(String member, Octets toBeSigned) {
    * pass.
    */
   public static boolean isRequested(SigningRequest request) {
-    return request.key().equals(RingRecord.SWA) && request.purpose().equals(PURPOSE);
+    return request.key().equals(RingRecord.SWA) && RequestKind.of(request) == RequestKind.X509;
   }
 
   /**

@@ -4,7 +4,6 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.OwnerConsent;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -59,7 +58,7 @@ public final class ProposedRecord {
    */
   public static void check(
       SigningRequest request, @Nullable Octets document, Ring ring, Instant now, boolean asIssued) {
-    if (!request.purpose().equals(Purposes.ADMIN)) {
+    if (RequestKind.of(request) != RequestKind.ADMIN) {
       require(
           !Renewal.isDeclared(request) && LocalChange.declared(ring, request).isEmpty(),
           CHANGE,

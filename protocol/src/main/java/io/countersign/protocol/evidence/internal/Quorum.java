@@ -5,7 +5,6 @@ import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.MachineRule;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -125,7 +124,7 @@ public record Quorum(
           "only a device's own people decide a local change, not their delegates");
     }
     boolean unlocks =
-        request.purpose().equals(Purposes.UNLOCK)
+        RequestKind.of(request).approvers() == RequestKind.Approvers.WITH_OWN_CARD
             || ring.policy().custody().unlock(request.key()).equals(Custody.Storage.REQUEST);
     if (unlocks && acting.isPlain()) {
       throw new EvidenceException(
@@ -177,7 +176,7 @@ public record Quorum(
     if (machine.isPresent() && machine.get().rules().stream().noneMatch(this::allows)) {
       return objection("approval:rule", " is a machine, and none of its rules allows this request");
     }
-    if (request.purpose().equals(Grant.PURPOSE)
+    if (RequestKind.of(request).approvers() == RequestKind.Approvers.IN_ADVANCE
         && policy.kind(agent.name()) == AgentKind.MACHINE
         && machine.isEmpty()
         && !policy.people().isEmpty()) {
@@ -202,10 +201,12 @@ public record Quorum(
     if (!rule.allows(request)) {
       return false;
     }
-    if (request.purpose().equals(Grant.PURPOSE)) {
-      return use.map(one -> rule.grants(one.purpose()) && rule.allowsName(one.name())).orElse(true);
-    }
-    return use.map(rule::allows).orElse(true);
+    return switch (RequestKind.of(request).approvers()) {
+      case IN_ADVANCE ->
+          use.map(one -> rule.grants(one.purpose()) && rule.allowsName(one.name())).orElse(true);
+      case ORDINARY, NAMING_PURPOSE_OR_ADMIN_KEY, NAMING_PURPOSE_OR_KEY, PER_ENTRY, WITH_OWN_CARD ->
+          use.map(rule::allows).orElse(true);
+    };
   }
 
   private static Optional<Objection> objection(String check, String detail) {

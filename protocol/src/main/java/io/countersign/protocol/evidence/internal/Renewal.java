@@ -1,7 +1,6 @@
 package io.countersign.protocol.evidence.internal;
 
 import io.countersign.protocol.evidence.Configuration;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -62,7 +61,7 @@ public final class Renewal {
   /** Tells whether expired cards count for a request. */
   public static boolean admitsExpired(SigningRequest request) {
     return isDeclared(request)
-        || (request.key().equals(RingRecord.SWA) && request.purpose().equals(Purposes.UNLOCK));
+        || (request.key().equals(RingRecord.SWA) && RequestKind.of(request) == RequestKind.UNLOCK);
   }
 
   /** Tells by a request's key and name alone whether expired cards may see it. */

@@ -1,7 +1,6 @@
 package io.countersign.protocol.evidence.internal;
 
 import io.countersign.protocol.evidence.AccessPolicy;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 
@@ -15,7 +14,7 @@ public final class RequesterRights {
    */
   public static boolean allow(AccessPolicy policy, SigningRequest request) {
     return hasKey(policy, request.requester(), request.key())
-        || (request.purpose().equals(Purposes.ADMIN)
+        || (RequestKind.of(request) == RequestKind.ADMIN
             && hasKey(policy, request.requester(), RingRecord.SWA));
   }
 

@@ -24,7 +24,7 @@ public record Use(String parent, Octets content, int slot) {
    * @param parent the request of the batch or grant
    */
   public static OptionalInt grantSlot(SigningRequest parent, int slot) {
-    return parent.purpose().equals(Grant.PURPOSE) ? OptionalInt.of(slot) : OptionalInt.empty();
+    return RequestKind.of(parent) == RequestKind.GRANT ? OptionalInt.of(slot) : OptionalInt.empty();
   }
 
   /**

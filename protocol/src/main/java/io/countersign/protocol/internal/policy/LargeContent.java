@@ -1,8 +1,8 @@
 package io.countersign.protocol.internal.policy;
 
-import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.x509.TbsCrl;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
@@ -22,7 +22,7 @@ public final class LargeContent {
 
   /** Returns the most bytes that a request of this purpose may enclose. */
   public static int limit(String purpose) {
-    return purpose.equals(ContentKind.CRL.purpose()) ? MAX_BYTES : Wire.MAX_CONTENT;
+    return RequestKind.of(purpose) == RequestKind.CRL ? MAX_BYTES : Wire.MAX_CONTENT;
   }
 
   /** Returns true if the content is over the ordinary limit and within that of its purpose. */

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Bound;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
@@ -57,26 +58,32 @@ public final class LimitRule {
     AccessPolicy.Limits limits = ring.policy().limits(key.name());
     // Content that is needed and missing fails to parse.
     Octets bytes = content == null ? Octets.of(new byte[0]) : content;
+    Runnable check =
+        switch (RequestKind.of(purpose)) {
+          case X509 -> () -> CertificateLimits.require(limits, key.publicKey(), bytes, now);
+          case CRL -> () -> Validity.requireCrl(limits, bytes, now);
+          case OCSP -> () -> Validity.requireOcsp(limits, bytes, now);
+          case TIMESTAMP -> () -> requireTimeStamp(ring, key, bytes, now);
+          case DOCUMENT, CSR, CMS, JWS, LICENCE, ADMIN, BATCH, GRANT, UNLOCK, UNWRAP, UNKNOWN ->
+              () -> {};
+        };
     try {
-      switch (purpose) {
-        case "x509" -> CertificateLimits.require(limits, key.publicKey(), bytes, now);
-        case "crl" -> Validity.requireCrl(limits, bytes, now);
-        case "ocsp" -> Validity.requireOcsp(limits, bytes, now);
-        case "timestamp" -> {
-          Duration tolerance = timeTolerance(ring, key.name());
-          if (TimeStampAttributes.isSet(bytes)) {
-            TimeStampAttributes.require(bytes, tolerance, now);
-          } else if (checksBareTimeStamps(ring)) {
-            TimeStampAttributes.requireBare(bytes, tolerance, now);
-          }
-        }
-        default -> {}
-      }
+      check.run();
     } catch (Breach e) {
       throw refusal(e.check(), key, String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
       // Bouncy Castle reports a wrong structure with many unchecked types, casts included.
       throw refusal(CHECK, key, "it is malformed: " + Printable.cause(e));
+    }
+  }
+
+  private static void requireTimeStamp(
+      Ring ring, Ring.KeySet key, Octets content, Optional<Instant> now) {
+    Duration tolerance = timeTolerance(ring, key.name());
+    if (TimeStampAttributes.isSet(content)) {
+      TimeStampAttributes.require(content, tolerance, now);
+    } else if (checksBareTimeStamps(ring)) {
+      TimeStampAttributes.requireBare(content, tolerance, now);
     }
   }
 

@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
@@ -22,12 +23,13 @@ import io.countersign.protocol.wire.Wire;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rule for what a key may sign. Coordinator, agent and device each apply it themselves.
  *
- * <p>A request names one purpose:
+ * <p>A request names one purpose, which gives its {@link RequestKind}:
  *
  * <ul>
  *   <li>{@code document}: any bytes, enclosed or by digest. A key without {@link
@@ -69,7 +71,7 @@ public final class SigningRule {
 
   /** Tells whether a request is for a ring record. No key but the admin key signs one. */
   public static boolean isRingRecord(SigningRequest request) {
-    return request.purpose().equals(Purposes.ADMIN) && request.key().equals(RingRecord.SWA);
+    return RequestKind.of(request) == RequestKind.ADMIN && request.key().equals(RingRecord.SWA);
   }
 
   /**
@@ -77,7 +79,8 @@ public final class SigningRule {
    * revisions as admin.
    */
   public static boolean hasPurpose(KeyRecord key, String purpose) {
-    return (purpose.equals(Purposes.ADMIN) && !key.unwraps()) || key.purposes().contains(purpose);
+    return (RequestKind.of(purpose) == RequestKind.ADMIN && !key.unwraps())
+        || key.purposes().contains(purpose);
   }
 
   /**
@@ -163,7 +166,8 @@ public final class SigningRule {
         : checkRequest(key, entry, content.orElse(null));
   }
 
-  private static Optional<Violation> lacks(Ring.KeySet key, String purpose) {
+  /** Returns the violation of asking a key for a purpose that it lacks. It is never empty. */
+  public static Optional<Violation> lacks(Ring.KeySet key, String purpose) {
     if (key.record().unwraps()) {
       return violation(Reason.PURPOSE, neverSigns(key.name()));
     }
@@ -175,15 +179,33 @@ public final class SigningRule {
 
   private static Optional<Violation> checkRequest(
       Ring.KeySet key, SigningRequest request, @Nullable Octets content) {
-    if (UnlockDocument.isRequested(request)) {
-      return checkUnlock(request, content);
-    }
-    if (!hasPurpose(key.record(), request.purpose())) {
+    RequestKind.Content expected = RequestKind.of(request).content();
+    if (expected != RequestKind.Content.UNLOCK && !hasPurpose(key.record(), request.purpose())) {
       return lacks(key, request.purpose());
     }
-    if (UnwrapDocument.isRequested(request)) {
-      return checkUnwrap(key, request, content, read -> read.verify(key, request.requester()));
-    }
+    return switch (expected) {
+      case DOCUMENT ->
+          checkSignable(key, request, content, bytes -> checkDocument(key.record(), bytes));
+      case TYPED ->
+          checkSignable(
+              key, request, content, bytes -> checkTyped(key.record(), request.purpose(), bytes));
+      case LICENCE ->
+          checkSignable(key, request, content, bytes -> checkLicence(key, request, bytes));
+      case ADMIN -> checkSignable(key, request, content, bytes -> checkAdmin(key, request, bytes));
+      case UNLOCK -> checkUnlock(request, content);
+      case UNWRAP ->
+          checkUnwrap(key, request, content, read -> read.verify(key, request.requester()));
+      // A mandate could get here only as an entry of another.
+      case MANDATE, NONE -> lacks(key, request.purpose());
+    };
+  }
+
+  /** Checks the form, size and digest of content to be signed, and then its type. */
+  private static Optional<Violation> checkSignable(
+      Ring.KeySet key,
+      SigningRequest request,
+      @Nullable Octets content,
+      Function<byte[], Optional<Violation>> checkType) {
     if (content == null) {
       return checkWithoutContent(key.record(), request);
     }
@@ -203,16 +225,14 @@ public final class SigningRule {
     }
     byte[] bytes = content.toByteArray();
     request.requireContent(bytes);
-    if (request.purpose().equals(Purposes.DOCUMENT)) {
-      return checkDocument(key.record(), bytes);
-    }
-    if (request.purpose().equals(Purposes.ADMIN) && !isRingRecord(request)) {
-      return checkRevision(key, request, bytes);
-    }
-    if (request.purpose().equals(Purposes.LICENCE)) {
-      return checkLicence(key, request, bytes);
-    }
-    return checkTyped(key.record(), request.purpose(), bytes);
+    return checkType.apply(bytes);
+  }
+
+  private static Optional<Violation> checkAdmin(
+      Ring.KeySet key, SigningRequest request, byte[] content) {
+    return isRingRecord(request)
+        ? checkTyped(key.record(), request.purpose(), content)
+        : checkRevision(key, request, content);
   }
 
   private static Optional<Violation> checkLicence(
@@ -263,7 +283,7 @@ public final class SigningRule {
   }
 
   private static Optional<Violation> checkWithoutContent(KeyRecord key, SigningRequest request) {
-    boolean document = request.purpose().equals(Purposes.DOCUMENT);
+    boolean document = RequestKind.of(request) == RequestKind.DOCUMENT;
     boolean allowed = document && key.signsAnything();
     int limit = LargeContent.limit(request.purpose());
     String most = (limit >> 20) + " MiB";

@@ -7,8 +7,8 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,13 +47,13 @@ public record UnlockDocument(int v, String ring, String key, List<String> device
 
   /** Returns true for a request of purpose {@code unlock}. */
   public static boolean isRequested(SigningRequest request) {
-    return request.purpose().equals(PURPOSE);
+    return RequestKind.of(request) == RequestKind.UNLOCK;
   }
 
   /** Returns true if the answers of a request's approvers may open a locked share of its key. */
   public static boolean takesAnswers(Ring ring, SigningRequest request) {
     return isRequested(request)
-        || !(request.purpose().equals(Grant.PURPOSE)
+        || !(RequestKind.of(request) == RequestKind.GRANT
             || ring.policy().custody().unlock(request.key()).equals(Custody.Storage.ARMING));
   }
 

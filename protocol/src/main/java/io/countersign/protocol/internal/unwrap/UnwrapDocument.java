@@ -4,10 +4,10 @@ import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.thresholdrsa.Capsule;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Enc;
@@ -54,7 +54,7 @@ public record UnwrapDocument(
 
   /** Returns true for a request of purpose {@code unwrap}. */
   public static boolean isRequested(SigningRequest request) {
-    return request.purpose().equals(Purposes.UNWRAP);
+    return RequestKind.of(request) == RequestKind.UNWRAP;
   }
 
   /**

@@ -5,7 +5,6 @@ import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.KeyEpochs;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -14,12 +13,12 @@ import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.evidence.internal.RunningBuild;
 import io.countersign.protocol.evidence.internal.SigningModes;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
-import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -220,7 +219,7 @@ public final class PrepareChecks {
    * forgotten its partial signatures, so a coordinator alone could make it sign a second record.
    */
   private void checkRestore(SigningRequest request) {
-    if (!request.purpose().equals(Purposes.ADMIN) || AutomaticRecord.isDeclared(ring, request)) {
+    if (RequestKind.of(request) != RequestKind.ADMIN || AutomaticRecord.isDeclared(ring, request)) {
       requireListed(ring, self.name(), holdings.restoreId());
     }
   }
@@ -243,24 +242,27 @@ public final class PrepareChecks {
   }
 
   private void checkContent(Ring.KeySet key, SignedRequest request, @Nullable Octets content) {
-    if (Mandate.isMandate(request.request())) {
-      throw new RefusalException(
-          Code.NOT_AUTHORIZED, "request:purpose", "a batch or grant is approved, and never signed");
-    }
-    if (UnlockDocument.isRequested(request.request())) {
-      throw new RefusalException(
-          Code.NOT_AUTHORIZED,
-          "request:purpose",
-          "an unlock request is approved, and never signed");
-    }
-    if (MemberCertificate.isRequested(request.request())) {
-      MemberCertificate.require(ring, request, content);
-      return;
-    }
-    Optional<SigningRule.Violation> violation = SigningRule.check(ring, key, request, content);
+    Optional<SigningRule.Violation> violation =
+        switch (RequestKind.of(request.request()).action()) {
+          case AUTHORIZE_USES -> throw neverSigned("a batch or grant");
+          case OPEN_SHARE -> throw neverSigned("an unlock request");
+          case REFUSE -> SigningRule.lacks(key, request.request().purpose());
+          case SIGN, DECRYPT -> {
+            if (MemberCertificate.isRequested(request.request())) {
+              MemberCertificate.require(ring, request, content);
+              yield Optional.empty();
+            }
+            yield SigningRule.check(ring, key, request, content);
+          }
+        };
     if (violation.isPresent()) {
       throw refusal(violation.get());
     }
+  }
+
+  private static RefusalException neverSigned(String what) {
+    return new RefusalException(
+        Code.NOT_AUTHORIZED, "request:purpose", what + " is approved, and never signed");
   }
 
   private static RefusalException refusal(SigningRule.Violation violation) {

@@ -8,6 +8,7 @@ import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.policy.KnownCrl;
 import io.countersign.protocol.internal.policy.RevocationRule;
 import io.countersign.protocol.internal.x509.CrlContents;
@@ -44,7 +45,7 @@ final class CrlSigning {
       Instant now) {
     SigningRequest request = checked.request().request();
     KnownCrls known = state.ledger().crls();
-    if (content != null && request.purpose().equals(ContentKind.OCSP.purpose())) {
+    if (content != null && RequestKind.of(request) == RequestKind.OCSP) {
       for (Ring.KeySet ca : ring.keys()) {
         RevokedSet revoked = known.of(ca).revoked();
         if (revoked.size() > 0) {
@@ -55,7 +56,7 @@ final class CrlSigning {
     KnownCrl own = known.of(checked.key());
     if (content != null
         && own.revoked().size() > 0
-        && request.purpose().equals(ContentKind.X509.purpose())
+        && RequestKind.of(request) == RequestKind.X509
         && ContentKind.ofSigningInput(content.toByteArray()).isPresent()) {
       RevocationRule.requireCertificate(own.revoked(), content);
     }
@@ -133,6 +134,6 @@ final class CrlSigning {
   }
 
   private static boolean isCrl(SigningRequest request) {
-    return request.purpose().equals(ContentKind.CRL.purpose());
+    return RequestKind.of(request) == RequestKind.CRL;
   }
 }

@@ -1,8 +1,8 @@
 package io.countersign.device.internal.ledger;
 
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.evidence.internal.RequestKind;
 
 /**
  * The place that a request takes in a batch or grant.
@@ -28,6 +28,6 @@ public record Slot(SignedRequest mandate, int number, int count, long notAfter) 
 
   /** Only a grant's slots are remembered. A batch's list binds each of its own. */
   boolean isOfGrant() {
-    return mandate.request().purpose().equals(Grant.PURPOSE);
+    return RequestKind.of(mandate.request()) == RequestKind.GRANT;
   }
 }

@@ -1,8 +1,8 @@
 package io.countersign.deploy.review.internal;
 
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -24,7 +24,7 @@ public final class EvidenceLimits {
   public static EvidenceReport require(
       EvidenceFile file, EvidenceReport found, Optional<Octets> content) {
     SigningRequest request = found.findings().request();
-    if (!request.purpose().equals(Purposes.DOCUMENT) && content.isPresent()) {
+    if (RequestKind.of(request) != RequestKind.DOCUMENT && content.isPresent()) {
       Ring ring = Ring.pinned(file.records().get(0), found.findings().genesis());
       file.records().stream().skip(1).forEach(record -> ring.take(ring.next(record)));
       LimitRule.requireTimeless(

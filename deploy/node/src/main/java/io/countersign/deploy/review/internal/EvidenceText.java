@@ -1,6 +1,6 @@
 package io.countersign.deploy.review.internal;
 
-import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
@@ -38,7 +38,7 @@ public final class EvidenceText {
   }
 
   private static String line(EvidenceReport.Cover cover) {
-    return cover.kind().equals(Grant.PURPOSE)
+    return RequestKind.of(cover.kind()) == RequestKind.GRANT
         ? "signature %d of %d under grant %s, valid %s to %s; the approvers approved the grant and did not see this document"
             .formatted(
                 cover.number(),

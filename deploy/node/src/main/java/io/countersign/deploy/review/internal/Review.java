@@ -4,11 +4,9 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.protocol.evidence.ContentKind;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.internal.unlock.UnlockDocument;
-import io.countersign.protocol.internal.unwrap.UnwrapDocument;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,15 +53,16 @@ public record Review(
   public static Review of(Ring ring, SigningRequest request, Octets content, boolean full) {
     byte[] bytes = content.toByteArray();
     Page page = new Page(full);
-    if (UnlockDocument.isRequested(request)) {
-      return UnlockReview.of(ring, request, content, page);
-    }
-    if (UnwrapDocument.isRequested(request)) {
-      return UnwrapReview.of(ring, request, content, page);
-    }
-    if (request.purpose().equals(Purposes.ADMIN)) {
-      return AdminReview.of(ring, request, bytes, page);
-    }
+    return switch (RequestKind.of(request).content()) {
+      case UNLOCK -> UnlockReview.of(ring, request, content, page);
+      case UNWRAP -> UnwrapReview.of(ring, request, content, page);
+      case ADMIN -> AdminReview.of(ring, request, bytes, page);
+      case DOCUMENT, TYPED, LICENCE, MANDATE, NONE -> ofBytes(ring, request, bytes, page);
+    };
+  }
+
+  /** Reviews content as the type that it parses as, whatever the request calls it. */
+  private static Review ofBytes(Ring ring, SigningRequest request, byte[] bytes, Page page) {
     if (ring.key(request.key())
         .filter(key -> KeyCertification.isOfAnotherKey(bytes, key.publicKey()))
         .isPresent()) {
