@@ -84,7 +84,7 @@ public final class SigningDevice {
   private final ActorRef<DeviceFront.FromCore> front;
   private final ShareInventory inventory;
   private final ShareLocks locks;
-  private final UnlockDesk unlocking;
+  private final UnlockHandler unlocking;
   private final JobRunner jobs;
   private final ReshareRunner resharing;
   private final ShareRehearsal rehearsal;
@@ -109,7 +109,7 @@ public final class SigningDevice {
     this.inventory = inventory(locks, setup.shares(), setup.log());
     this.compute =
         context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMPUTE_DISPATCHER));
-    this.unlocking = new UnlockDesk(lockSetup, locks, compute, setup.limits().approvals());
+    this.unlocking = new UnlockHandler(lockSetup, locks, compute, setup.limits().approvals());
     this.jobs = new JobRunner(context, setup, locks, compute);
     this.resharing = new ReshareRunner(context, setup, locks);
     this.rehearsal = new ShareRehearsal(setup, locks, resharing.thread());

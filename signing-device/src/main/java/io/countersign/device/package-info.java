@@ -28,7 +28,7 @@
  * erases the device when heartbeats stop (I5).
  *
  * <p>Shares that the device's agents lock come from {@code ShareLocks} instead of the vault. {@code
- * UnlockDesk} takes the cards' answers, and each key's {@code ShareLock} decides when it opens.
+ * UnlockHandler} takes the cards' answers, and each key's {@code ShareLock} decides when it opens.
  *
  * <p>This package holds the public API, the actors, and every class that can reach a loaded share:
  * package-private access to the vault is the secrecy boundary. The rest is in {@code

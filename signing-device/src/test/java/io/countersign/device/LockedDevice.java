@@ -69,7 +69,7 @@ final class LockedDevice {
   ShareLocks locks;
   CoreDevice core;
 
-  private UnlockDesk desk;
+  private UnlockHandler desk;
 
   private final ShareSource source =
       new ShareSource() {
@@ -176,7 +176,7 @@ final class LockedDevice {
             () -> {});
     vault = loaded;
     locks = new ShareLocks(setup);
-    desk = new UnlockDesk(setup, locks, Runnable::run, DeviceLimits.DEFAULT.approvals());
+    desk = new UnlockHandler(setup, locks, Runnable::run, DeviceLimits.DEFAULT.approvals());
     core = new CoreDevice(1, ring, loaded, locks);
     settle();
   }

@@ -13,9 +13,9 @@ import java.util.function.Function;
 /**
  * Request-reply access to the coordinator actor.
  *
- * @param patience the reply timeout, not counting a long poll's wait
+ * @param timeout the reply timeout, not counting a long poll's wait
  */
-record Asker(ActorRef<CoordinatorCommand> coordinator, Duration patience, ActorSystem<?> system) {
+record Asker(ActorRef<CoordinatorCommand> coordinator, Duration timeout, ActorSystem<?> system) {
   <T> CompletionStage<T> ask(Function<ActorRef<T>, CoordinatorCommand> message) {
     return ask(message, Duration.ZERO);
   }
@@ -28,7 +28,7 @@ record Asker(ActorRef<CoordinatorCommand> coordinator, Duration patience, ActorS
    *     reply, and with {@code timeout} if none arrives in time or the coordinator has stopped
    */
   <T> CompletionStage<T> ask(Function<ActorRef<T>, CoordinatorCommand> message, Duration waitFor) {
-    return AskPattern.ask(coordinator, message::apply, patience.plus(waitFor), system.scheduler())
+    return AskPattern.ask(coordinator, message::apply, timeout.plus(waitFor), system.scheduler())
         .handleAsync(
             (reply, failure) -> {
               if (failure != null) {

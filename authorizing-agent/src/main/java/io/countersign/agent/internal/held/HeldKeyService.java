@@ -184,7 +184,7 @@ public final class HeldKeyService {
    * checks, for one copy at a time, and outside the service's lock.
    */
   private HeldAnswer receive(Setup.Import given) {
-    Ring.Agent agent = Standing.requireHeldAt(parts.ring(), given.name(), parts.node());
+    Ring.Agent agent = HeldKeyRules.requireHeldAt(parts.ring(), given.name(), parts.node());
     Optional<HeldAnswer> refusal = refusalOfCopy(agent);
     if (refusal.isPresent()) {
       return refusal.get();
@@ -264,7 +264,7 @@ public final class HeldKeyService {
       return report(state, Octets.EMPTY);
     }
     Set<String> signers =
-        Standing.requireQuorum(
+        HeldKeyRules.requireQuorum(
             parts.ring(), parts.node(), state, given.statements(), parts.clock().instant());
     return report(log(state.then(KeyState.UNLOCKED, 0, String.join(" ", signers))), Octets.EMPTY);
   }
@@ -320,7 +320,7 @@ public final class HeldKeyService {
   private Use permitted(HeldCall call, StoredKey stored) {
     Ring ring = parts.ring();
     if (ring.hasListed(stored.publicKey())) {
-      Ring.Agent unused = Standing.requireHeldAt(ring, stored.name(), parts.node());
+      Ring.Agent unused = HeldKeyRules.requireHeldAt(ring, stored.name(), parts.node());
     }
     byte[] message = call.message().toByteArray();
     String hash = call.message().sha256().hex();
@@ -344,7 +344,7 @@ public final class HeldKeyService {
   }
 
   private Use export(Setup.Export export, StoredKey stored) {
-    Ring.Agent agent = Standing.requireHeldAt(parts.ring(), stored.name(), export.to());
+    Ring.Agent agent = HeldKeyRules.requireHeldAt(parts.ring(), stored.name(), export.to());
     if (!agent.serial().equals(stored.serial())) {
       throw new EvidenceException("held:record", "this card is not enrolled yet");
     }
@@ -390,7 +390,7 @@ public final class HeldKeyService {
     if (folder.isMarked(serial)
         || parts.history().state(serial).filter(KeyState::isDestroyed).isPresent()) {
       destroy(key.name(), serial, "by the node's operator");
-    } else if (Standing.hasEnded(parts.ring().snapshot(), key)) {
+    } else if (HeldKeyRules.hasEnded(parts.ring().snapshot(), key)) {
       destroy(key.name(), serial, "a record revoked or replaced the card");
     }
   }

@@ -5,7 +5,7 @@
  *   <li>The card: {@code SmallCard} is its state, and {@code HeldCard} a session with it.
  *   <li>The messages: {@code HeldCall}, {@code HeldAnswer}, {@code Setup} and {@code
  *       UnlockStatement}. {@code Derivations} has the computations that both sides share.
- *   <li>The node: {@code HeldKeyService} takes calls. {@code Signable} and {@code Standing} say
+ *   <li>The node: {@code HeldKeyService} takes calls. {@code Signable} and {@code HeldKeyRules} say
  *       what is allowed, and {@code Intake} takes in a new {@code ClearKey}. {@code HeldFolder}
  *       stores each {@code StoredKey}, and {@code HeldHistory} replays each {@code KeyState} from
  *       the audit log.

@@ -228,11 +228,11 @@ public final class CrlExchange {
                 .toCompletableFuture());
       }
     }
-    Duration patience = ANSWER.plus(PER_PROOF.multipliedBy(dropping.size()));
+    Duration timeout = ANSWER.plus(PER_PROOF.multipliedBy(dropping.size()));
     CompletableFuture<Boolean> done =
         CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
             .thenApply(none -> true);
-    calls.after(patience, () -> done.complete(false));
+    calls.after(timeout, () -> done.complete(false));
     return done.thenApply(whole -> new TreeMap<>(all));
   }
 

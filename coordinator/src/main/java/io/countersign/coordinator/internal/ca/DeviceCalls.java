@@ -21,7 +21,7 @@ final class DeviceCalls {
   /** The format version of the first build that reads these messages. */
   private static final int SINCE_VERSION = 4;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   private record Call(String device, long id) {}
 
@@ -43,7 +43,7 @@ final class DeviceCalls {
    */
   CompletionStage<CrlKnown> call(String device, LongFunction<DeviceProtocol> message) {
     return AskPattern.<SecureChannel.Message, Map<String, Integer>>ask(
-            channel, SecureChannel.ShowVersions::new, PATIENCE, scheduler)
+            channel, SecureChannel.ShowVersions::new, TIMEOUT, scheduler)
         .thenComposeAsync(
             versions -> {
               if (versions.getOrDefault(device, 1) < SINCE_VERSION) {
@@ -53,7 +53,7 @@ final class DeviceCalls {
               CompletableFuture<CrlKnown> reply = new CompletableFuture<>();
               open.put(call, reply);
               channel.tell(new SecureChannel.Send(device, message.apply(call.id())));
-              after(PATIENCE, () -> reply.completeExceptionally(new TimeoutException()));
+              after(TIMEOUT, () -> reply.completeExceptionally(new TimeoutException()));
               return reply.whenComplete((known, failure) -> open.remove(call, reply));
             },
             Runnable::run); // Akka's stage would otherwise continue on the common pool.

@@ -40,7 +40,7 @@ final class Distribution {
   static final Duration DEADLINE = Duration.ofSeconds(60);
 
   /** Time without progress after which enough acknowledgements do for all. */
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final String COMPLAINT = "reshare:complaint";
 
@@ -228,7 +228,7 @@ final class Distribution {
     }
     if (sharing != null
         && devices.suffice(turn, acknowledgements.keySet())
-        && (awaited().isEmpty() || turn.hasPassed(PATIENCE, progress))) {
+        && (awaited().isEmpty() || turn.hasPassed(TIMEOUT, progress))) {
       return Optional.of(new AutomaticRecord.Commit(devices.order(), sharing, acknowledgements));
     }
     if (!devices.suffice(turn, targets)) {

@@ -21,10 +21,10 @@ import java.util.Optional;
  */
 final class Invitation {
   /** Time for which a run waits for a target that it can do without. */
-  static final Duration PATIENCE = Duration.ofSeconds(5);
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** The same for a target that is new to the key, whose process may not be running yet. */
-  static final Duration PATIENCE_WITH_NEWCOMER = Duration.ofMinutes(2);
+  static final Duration TIMEOUT_WITH_NEWCOMER = Duration.ofMinutes(2);
 
   private final Participants devices;
   private final int epoch;
@@ -94,8 +94,8 @@ final class Invitation {
   private boolean awaitsOthers(Turn turn, List<String> ready) {
     return devices.targets().stream()
         .filter(device -> !ready.contains(device))
-        .map(d -> devices.order().key().indexOf(d).isPresent() ? PATIENCE : PATIENCE_WITH_NEWCOMER)
-        .anyMatch(patience -> !turn.hasPassed(patience, since));
+        .map(d -> devices.order().key().indexOf(d).isPresent() ? TIMEOUT : TIMEOUT_WITH_NEWCOMER)
+        .anyMatch(timeout -> !turn.hasPassed(timeout, since));
   }
 
   private List<String> readySources(Turn turn) {
@@ -123,7 +123,7 @@ final class Invitation {
 
   /** Returns true if it is worth holding back other keys' commits for this run. */
   boolean isAdvancing(Turn turn) {
-    return !turn.hasPassed(PATIENCE.multipliedBy(2), since) && !isBlocked(turn);
+    return !turn.hasPassed(TIMEOUT.multipliedBy(2), since) && !isBlocked(turn);
   }
 
   /** Returns true if the run could not go on even if every silent device answered. */

@@ -22,10 +22,10 @@ import java.util.TreeMap;
  */
 final class Receipts {
   /** Time that a leaving device that is down gets to appear, as after a coordinator's start. */
-  static final Duration PATIENCE_WHILE_DOWN = Duration.ofSeconds(3);
+  static final Duration TIMEOUT_WHILE_DOWN = Duration.ofSeconds(3);
 
   /** Time for which a leaving device can put off its revocation by giving no receipt. */
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+  static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** Short, because a device declines while it is still replacing its shares in memory. */
   private static final Duration FIRST_REPEAT = Duration.ofMillis(250);
@@ -63,7 +63,7 @@ final class Receipts {
     removable.forEach(device -> keyless.putIfAbsent(device, turn.now()));
   }
 
-  /** Restarts the patience with leaving devices. A standby knows nothing of their health. */
+  /** Restarts the timeout for leaving devices. A standby knows nothing of their health. */
   void startWaiting(Turn turn) {
     keyless.replaceAll((device, since) -> turn.now());
   }
@@ -120,7 +120,7 @@ final class Receipts {
             e ->
                 held.keySet().stream().noneMatch(key -> owes(key, e.getKey()))
                     || turn.hasPassed(
-                        turn.isUp(e.getKey()) ? PATIENCE : PATIENCE_WHILE_DOWN, e.getValue()))
+                        turn.isUp(e.getKey()) ? TIMEOUT : TIMEOUT_WHILE_DOWN, e.getValue()))
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -7,13 +7,13 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A wall clock that ignores a forward jump until the jump has lasted for {@link #PATIENCE}, so that
+ * A wall clock that ignores a forward jump until the jump has lasted for {@link #CONFIRM_AFTER}, so that
  * a briefly wrong date does not expire accepted requests (I6). The time at startup is trusted,
  * because the machine may have been off for any length of time. Thread-safe.
  */
 public final class JumpGuardedClock implements InstantSource {
   /** Time that a forward jump must last before it is accepted. */
-  static final Duration PATIENCE = Duration.ofHours(1);
+  static final Duration CONFIRM_AFTER = Duration.ofHours(1);
 
   private static final Duration SKEW = Duration.ofMinutes(2);
 
@@ -36,7 +36,7 @@ public final class JumpGuardedClock implements InstantSource {
     Duration seen = Duration.between(now, wall.instant());
     Instant since = aheadSince == null ? now : aheadSince;
     boolean ahead = seen.compareTo(believed.plus(SKEW)) > 0;
-    if (ahead && now.isBefore(since.plus(PATIENCE))) {
+    if (ahead && now.isBefore(since.plus(CONFIRM_AFTER))) {
       aheadSince = since;
     } else {
       aheadSince = null;

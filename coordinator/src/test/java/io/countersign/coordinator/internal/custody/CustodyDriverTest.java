@@ -157,7 +157,7 @@ class CustodyDriverTest {
     bench.down.add("device-4");
     refresh();
     assertThat(bench.submitted).isEmpty();
-    bench.tick(Invitation.PATIENCE);
+    bench.tick(Invitation.TIMEOUT);
     // The fixture keeps the new shares, so that the fakes can deal again.
     bench.shares.commit(bench.ring, MAIN, "device-4");
     bench.tick(Duration.ofHours(1));
@@ -308,7 +308,7 @@ class CustodyDriverTest {
     bench.shares.commit(bench.ring, SWA);
     bench.lost = (to, m) -> to.equals("device-4");
     bench.tick(Duration.ZERO);
-    bench.tick(Receipts.PATIENCE_WHILE_DOWN);
+    bench.tick(Receipts.TIMEOUT_WHILE_DOWN);
     assertThat(bench.submitted).isEmpty();
 
     bench.lost = (to, m) -> false;

@@ -26,10 +26,10 @@ final class AttemptCheck {
   private final Ring ring;
   private final SessionHeaders sessions;
   private final ShareInventory holdings;
-  private final GroundsCheck grounds;
+  private final VoteEvidenceCheck evidence;
 
   AttemptCheck(Ring ring, String self, ShareInventory holdings) {
-    this.grounds = new GroundsCheck(ring, self);
+    this.evidence = new VoteEvidenceCheck(ring, self);
     this.ring = ring;
     this.sessions = new SessionHeaders(ring);
     this.holdings = holdings;
@@ -48,7 +48,7 @@ final class AttemptCheck {
    *
    * @param header H, as given in the message
    * @throws RefusalException {@code attempt:unknown}, {@code header:hash}, {@code header:mode},
-   *     {@code request:expired}, {@code request:vetoed}, those of {@link GroundsCheck}, {@code
+   *     {@code request:expired}, {@code request:vetoed}, those of {@link VoteEvidenceCheck}, {@code
    *     record:other}, {@code share}, {@code header:revoked}, {@code request:purpose}
    */
   Known require(
@@ -111,7 +111,7 @@ final class AttemptCheck {
     requireValid(asked, now);
     requireNotEnded(ledger, attempt);
     requireActive(attempt, asked);
-    grounds.requireUnexpired(attempt.basis().grounds(), asked, now);
+    evidence.requireUnexpired(attempt.basis().evidence(), asked, now);
     ledger.requireCommitment(attempt.ringRecord(), asked, now);
     return known(request, attempt, asked, mode);
   }
@@ -119,10 +119,10 @@ final class AttemptCheck {
   private static void requireNotEnded(AttemptLedger ledger, Attempt attempt) {
     attempt
         .basis()
-        .grounds()
+        .evidence()
         .mandate()
         .ifPresent(parent -> ledger.vetoes().requireNotEnded(parent.id()));
-    GroundsCheck.eachActing(attempt.basis().grounds(), ledger::requireUnrevoked);
+    VoteEvidenceCheck.eachActing(attempt.basis().evidence(), ledger::requireUnrevoked);
   }
 
   private static void requireValid(SigningRequest request, Instant now) {
@@ -167,7 +167,7 @@ final class AttemptCheck {
               + " of the ring is no longer the next one; the current record is "
               + ring.sequence());
     }
-    grounds.requireAllowed(attempt.basis().grounds(), asked);
+    evidence.requireAllowed(attempt.basis().evidence(), asked);
   }
 
   private Known known(Octets request, Attempt attempt, SigningRequest asked, SigningMode mode) {
@@ -194,7 +194,7 @@ final class AttemptCheck {
                             + ", cannot be used: see the device's log and status"));
     sessions.requireActive(key, attempt.plan().signers());
     SessionHeader header =
-        sessions.header(key, asked, request, attempt.plan(), attempt.basis().grounds().grantSlot());
+        sessions.header(key, asked, request, attempt.plan(), attempt.basis().evidence().grantSlot());
     if (!header.hash().equals(attempt.header())) {
       throw new RefusalException(
           Code.ATTEMPT_USED,

@@ -35,7 +35,7 @@ public record Attempt(
    * @param header H, the hash of the session header
    * @param index this device's index in the key
    * @param vote the vote's signature
-   * @param grounds who signed the request and its approvals
+   * @param evidence who signed the request and its approvals
    * @param ringRecord number of the configuration record being signed; 0 for any other document
    * @param votedAt time of the vote
    */
@@ -44,7 +44,7 @@ public record Attempt(
       HeaderHash header,
       int index,
       Octets vote,
-      Grounds grounds,
+      VoteEvidence evidence,
       long ringRecord,
       Instant votedAt) {}
 
@@ -63,7 +63,7 @@ public record Attempt(
             voted.header(),
             voted.index(),
             voted.signature(),
-            Grounds.of(voted.signed(), voted.approvals(), voted.slot()),
+            VoteEvidence.of(voted.signed(), voted.approvals(), voted.slot()),
             voted.ringRecord(),
             voted.at());
     return new Attempt(basis, false, Optional.empty(), Optional.empty(), Optional.empty());

@@ -51,7 +51,7 @@ public final class Audit implements Closeable {
   private final Segments segments;
   private final Optional<Forwarder> forwarder;
   private final Usage usage;
-  private final Strangers strangers = new Strangers();
+  private final RefusalLimiter refusalLimiter = new RefusalLimiter();
   private final Denials denials = new Denials();
   private final AtomicReference<@Nullable Halt> halt = new AtomicReference<>();
   private final Clock clock;
@@ -231,7 +231,7 @@ public final class Audit implements Closeable {
    * @param op one of a fixed set of names, as is the code
    */
   public void stranger(InetAddress address, String op, String code) {
-    strangers.note(address, op, code).ifPresent(this::recordLater);
+    refusalLimiter.note(address, op, code).ifPresent(this::recordLater);
   }
 
   /**
@@ -245,7 +245,7 @@ public final class Audit implements Closeable {
   }
 
   private void sumUp() {
-    strangers.sumUp().ifPresent(this::recordLater);
+    refusalLimiter.sumUp().ifPresent(this::recordLater);
     denials.sumUp().forEach(this::recordLater);
   }
 

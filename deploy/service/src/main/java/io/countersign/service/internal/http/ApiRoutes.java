@@ -162,10 +162,7 @@ record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
         unsealed
             .operations()
             .poll(
-                service.policy(),
-                caller,
-                call.rest(),
-                DoRequest.patience(call.query().get("wait")));
+                service.policy(), caller, call.rest(), DoRequest.timeout(call.query().get("wait")));
     return call.header().apply("Accept").equals(Optional.of(Reply.BYTES))
         ? Answers.raw(result)
         : Answers.json(result);

@@ -88,11 +88,11 @@ record DoRequest(Sentence sentence, Input input) {
             base64("data", fields.getOrDefault("data", "")),
             signature == null ? null : base64("signature", signature),
             number("size", fields.getOrDefault("size", "0"), Integer.MAX_VALUE),
-            patience(fields.get("wait"))));
+            timeout(fields.get("wait"))));
   }
 
   /** Reads the seconds for which a call waits for the ring's signature. */
-  static Duration patience(@Nullable String seconds) {
+  static Duration timeout(@Nullable String seconds) {
     return Duration.ofSeconds(
         seconds == null ? DEFAULT_WAIT_SECONDS : number("wait", seconds, MAX_WAIT_SECONDS));
   }

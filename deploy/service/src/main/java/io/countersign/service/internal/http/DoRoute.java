@@ -232,7 +232,7 @@ final class DoRoute implements DirectRoute {
     private static Result stream(
         Operations operations, Call call, Input input, InputStream in, OutputStream out) {
       try {
-        return operations.stream(call, in, out, input.signature(), input.patience());
+        return operations.stream(call, in, out, input.signature(), input.timeout());
       } catch (IOException e) {
         throw incomplete();
       }

@@ -138,14 +138,14 @@ public final class ServiceNode implements AutoCloseable {
     RevocationWatch revocation =
         new RevocationWatch(ring, keys.identity().publicKey().serial(), clock);
     RingContact contact = new RingContact(ring, access, revocation, live, age);
-    Upkeep upkeep =
-        new Upkeep(
+    RingSync ringSync =
+        new RingSync(
             keys, access, contact, revocation, policy, roots, storeOnly, stages, audit::write);
-    upkeep.begin();
+    ringSync.begin();
     ScheduledExecutorService timer = Executors.newScheduledThreadPool(2, ServiceNode::daemon);
     opened.push(timer::shutdown);
-    Future<?> unused = timer.scheduleWithFixedDelay(upkeep::run, 0, 1, TimeUnit.SECONDS);
-    unused = timer.scheduleWithFixedDelay(upkeep::watchRevocation, 3, 3, TimeUnit.SECONDS);
+    Future<?> unused = timer.scheduleWithFixedDelay(ringSync::run, 0, 1, TimeUnit.SECONDS);
+    unused = timer.scheduleWithFixedDelay(ringSync::watchRevocation, 3, 3, TimeUnit.SECONDS);
 
     opened.push(front.listen(controls, authenticator, audit));
     return controls;

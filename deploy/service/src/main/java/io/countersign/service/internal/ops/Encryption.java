@@ -15,8 +15,8 @@ import java.util.Optional;
  * that holds a key, followed by {@link Segments} under that key.
  */
 final class Encryption {
-  /** Room for the JWE or JWS of {@link Clear#IN_MEMORY} bytes. */
-  static final int MAX_COMPACT = Clear.IN_MEMORY / 3 * 4 + 2 * Header.MAX_ENCODED;
+  /** Room for the JWE or JWS of {@link Plaintext#IN_MEMORY} bytes. */
+  static final int MAX_COMPACT = Plaintext.IN_MEMORY / 3 * 4 + 2 * Header.MAX_ENCODED;
 
   private static final int JWE_PARTS = 5;
 
@@ -28,16 +28,16 @@ final class Encryption {
     this.raw = raw;
   }
 
-  byte[] encrypt(Call call, byte[] clear) throws GeneralSecurityException {
+  byte[] encrypt(Call call, byte[] plaintext) throws GeneralSecurityException {
     return call.outgoing().managed()
-        ? seal(call, clear, false)
-        : raw.encrypt(keys.current(call), clear);
+        ? seal(call, plaintext, false)
+        : raw.encrypt(keys.current(call), plaintext);
   }
 
-  void encrypt(Call call, Clear clear, OutputStream out)
+  void encrypt(Call call, Plaintext plaintext, OutputStream out)
       throws GeneralSecurityException, IOException {
-    if (clear.isWhole()) {
-      out.write(encrypt(call, clear.bytes()));
+    if (plaintext.isWhole()) {
+      out.write(encrypt(call, plaintext.bytes()));
       return;
     }
     if (!call.outgoing().managed()) {
@@ -47,7 +47,7 @@ final class Encryption {
     byte[] line = seal(call, key, true);
     out.write(line);
     out.write('\n');
-    Segments.encrypt(key, line, clear, out);
+    Segments.encrypt(key, line, plaintext, out);
   }
 
   static ServiceException unmanagedTooLarge() {
@@ -55,14 +55,15 @@ final class Encryption {
         "unmanaged encryption takes at most 1 MiB: split the data, or use a managed rule");
   }
 
-  private byte[] seal(Call call, byte[] clear, boolean segmented) throws GeneralSecurityException {
+  private byte[] seal(Call call, byte[] plaintext, boolean segmented)
+      throws GeneralSecurityException {
     Keys.Version key = keys.current(call);
     Envelope envelope = Envelope.create(key);
     byte[] header =
         Header.of(call, key.mechanism(), key.uid())
             .forEncryption(envelope.ephemeral(), segmented)
             .encode();
-    Envelope.Sealed sealed = envelope.seal(header, clear);
+    Envelope.Sealed sealed = envelope.seal(header, plaintext);
     return Compact.join(
         header,
         Compact.encode(envelope.wrapped()),
@@ -76,10 +77,10 @@ final class Encryption {
    *
    * @param start all of the data, or more than {@link #MAX_COMPACT} bytes of it
    */
-  Clear decrypt(Call call, byte[] start, InputStream rest) throws IOException {
+  Plaintext decrypt(Call call, byte[] start, InputStream rest) throws IOException {
     try {
       if (!call.incoming().managed()) {
-        return Clear.of(call.type(), openRaw(call, start));
+        return Plaintext.of(call.type(), openRaw(call, start));
       }
       int lineEnd = Compact.indexOf(start, '\n', 0, Math.min(start.length, 2 * Header.MAX_ENCODED));
       if (lineEnd > 0 && start.length - lineEnd > Segments.KEY) {
@@ -87,12 +88,13 @@ final class Encryption {
         InputStream segments =
             new SequenceInputStream(
                 new ByteArrayInputStream(start, lineEnd + 1, start.length - lineEnd - 1), rest);
-        return Clear.read(call.type(), Segments.decrypt(open(call, line, true), line, segments));
+        return Plaintext.read(
+            call.type(), Segments.decrypt(open(call, line, true), line, segments));
       }
       if (start.length > MAX_COMPACT) {
         throw Rejected.malformed();
       }
-      return Clear.of(call.type(), open(call, start, false));
+      return Plaintext.of(call.type(), open(call, start, false));
     } catch (GeneralSecurityException e) {
       throw Rejected.notAuthentic();
     }
@@ -116,10 +118,10 @@ final class Encryption {
       throw Rejected.malformed();
     }
     for (Keys.Version key : keys.candidates(call)) {
-      Optional<byte[]> clear = raw.decrypt(key, data);
-      if (clear.isPresent()) {
+      Optional<byte[]> plaintext = raw.decrypt(key, data);
+      if (plaintext.isPresent()) {
         call.used(key.uid(), key.mechanism());
-        return clear.get();
+        return plaintext.get();
       }
     }
     throw Rejected.notAuthentic();

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param signature a detached JWS, or a raw signature or MAC; null if {@code data} is a whole JWS
  * @param size the number of random bytes wanted
- * @param patience the time to wait for a signature of the ring
+ * @param timeout the time to wait for a signature of the ring
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared, and too large to copy.
-public record Input(byte[] data, byte @Nullable [] signature, int size, Duration patience) {
+public record Input(byte[] data, byte @Nullable [] signature, int size, Duration timeout) {
   public static Input of(byte[] data) {
     return new Input(data, null, 0, Duration.ZERO);
   }

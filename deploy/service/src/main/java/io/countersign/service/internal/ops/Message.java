@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
  * @param header the encoded header of a JWS; null for unmanaged data, which is signed as it is
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-record Message(byte @Nullable [] header, Clear clear) {
+record Message(byte @Nullable [] header, Plaintext plaintext) {
   /** Returns the message for a call's output. */
-  static Message of(Call call, Mechanism mechanism, String kid, Clear clear) {
+  static Message of(Call call, Mechanism mechanism, String kid, Plaintext plaintext) {
     return new Message(
-        call.outgoing().managed() ? Header.of(call, mechanism, kid).encode() : null, clear);
+        call.outgoing().managed() ? Header.of(call, mechanism, kid).encode() : null, plaintext);
   }
 
   /** Passes on the bytes, and returns their number. */
   long feed(Sink.Target target) throws IOException {
     Sink sink = new Sink(target);
     if (header == null) {
-      return clear.copyTo(sink);
+      return plaintext.copyTo(sink);
     }
     sink.write(header);
     sink.write('.');
     try (OutputStream encoded = Compact.ENCODER.wrap(sink)) {
-      clear.copyTo(encoded);
+      plaintext.copyTo(encoded);
     }
     return sink.count();
   }

@@ -51,36 +51,36 @@ public final class Operations {
     byte[] data = input.data();
     byte[] signature = input.signature();
     return switch (call.sentence().op()) {
-      case ENCRYPT -> encrypted(call, Clear.of(call.type(), data));
+      case ENCRYPT -> encrypted(call, Plaintext.of(call.type(), data));
       case TRANSLATE ->
           encrypted(call, encryption.decrypt(call, data, InputStream.nullInputStream()));
       case DECRYPT -> {
-        Clear clear = encryption.decrypt(call, data, InputStream.nullInputStream());
-        yield new Result.Data(bytes(clear), false);
+        Plaintext plaintext = encryption.decrypt(call, data, InputStream.nullInputStream());
+        yield new Result.Data(bytes(plaintext), false);
       }
       case SIGN, MAC ->
-          signing.sign(call, Clear.of(call.type(), limited(data)), data, input.patience());
+          signing.sign(call, Plaintext.of(call.type(), limited(data)), data, input.timeout());
       case VERIFY, VERIFY_MAC ->
           signature == null
               ? new Result.Verdict(true, signing.verify(call, data))
-              : verified(call, Clear.of(call.type(), data), signature);
+              : verified(call, Plaintext.of(call.type(), data), signature);
       case RANDOM -> random(call.type(), input.size());
     };
   }
 
-  private Result encrypted(Call call, Clear clear) throws GeneralSecurityException {
-    return new Result.Data(encryption.encrypt(call, bytes(clear)), call.outgoing().managed());
+  private Result encrypted(Call call, Plaintext plaintext) throws GeneralSecurityException {
+    return new Result.Data(encryption.encrypt(call, bytes(plaintext)), call.outgoing().managed());
   }
 
-  private static byte[] bytes(Clear clear) {
-    if (!clear.isWhole()) {
+  private static byte[] bytes(Plaintext plaintext) {
+    if (!plaintext.isWhole()) {
       throw needsStream();
     }
-    return limited(clear.bytes());
+    return limited(plaintext.bytes());
   }
 
   private static byte[] limited(byte[] data) {
-    if (data.length > Clear.IN_MEMORY) {
+    if (data.length > Plaintext.IN_MEMORY) {
       throw needsStream();
     }
     return data;
@@ -91,16 +91,16 @@ public final class Operations {
         "the data has more than 1 MiB: send it as application/octet-stream");
   }
 
-  private Result verified(Call call, Clear clear, byte[] signature)
+  private Result verified(Call call, Plaintext plaintext, byte[] signature)
       throws GeneralSecurityException, IOException {
-    signing.verify(call, clear, signature);
+    signing.verify(call, plaintext, signature);
     return new Result.Verdict(true, null);
   }
 
   private static Result random(DataType type, int size) {
-    if (size < 1 || size > Clear.IN_MEMORY) {
+    if (size < 1 || size > Plaintext.IN_MEMORY) {
       throw ServiceException.badRequest(
-          "random needs a size: ask for 1 to " + Clear.IN_MEMORY + " bytes");
+          "random needs a size: ask for 1 to " + Plaintext.IN_MEMORY + " bytes");
     }
     type.checkSize(size);
     return new Result.Data(Envelope.random(size), false);
@@ -115,21 +115,22 @@ public final class Operations {
    * @throws IOException if one of the streams fails
    */
   public Result stream(
-      Call call, InputStream in, OutputStream out, byte @Nullable [] signature, Duration patience)
+      Call call, InputStream in, OutputStream out, byte @Nullable [] signature, Duration timeout)
       throws IOException {
     return checked(
         call,
         signature,
         () ->
             switch (call.sentence().op()) {
-              case ENCRYPT -> written(call, Clear.read(call.type(), in), out);
+              case ENCRYPT -> written(call, Plaintext.read(call.type(), in), out);
               case DECRYPT, TRANSLATE ->
                   written(call, encryption.decrypt(call, start(in), in), out);
-              case SIGN, MAC -> signing.sign(call, Clear.read(call.type(), in), DETACHED, patience);
+              case SIGN, MAC ->
+                  signing.sign(call, Plaintext.read(call.type(), in), DETACHED, timeout);
               case VERIFY, VERIFY_MAC ->
                   signature == null
                       ? new Result.Verdict(true, signing.verify(call, start(in)))
-                      : verified(call, Clear.read(call.type(), in), signature);
+                      : verified(call, Plaintext.read(call.type(), in), signature);
               case RANDOM ->
                   throw ServiceException.badRequest("random takes no data: send JSON with a size");
             });
@@ -139,19 +140,19 @@ public final class Operations {
     return in.readNBytes(Encryption.MAX_COMPACT + 1);
   }
 
-  private Result written(Call call, Clear clear, OutputStream out)
+  private Result written(Call call, Plaintext plaintext, OutputStream out)
       throws GeneralSecurityException, IOException {
     if (call.sentence().op() == Operation.DECRYPT) {
-      clear.copyTo(out);
+      plaintext.copyTo(out);
     } else {
-      encryption.encrypt(call, clear, out);
+      encryption.encrypt(call, plaintext, out);
     }
     return new Result.Written();
   }
 
   /** Returns the state or the signature of a request that this caller made. Blocks. */
-  public Result poll(Policy policy, Caller caller, String id, Duration patience) {
-    return inMemory(() -> ring.poll(policy, caller, id, patience));
+  public Result poll(Policy policy, Caller caller, String id, Duration timeout) {
+    return inMemory(() -> ring.poll(policy, caller, id, timeout));
   }
 
   /** Returns the JWK set of the public keys with which a caller may sign or verify. */

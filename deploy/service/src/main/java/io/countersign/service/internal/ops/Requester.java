@@ -25,10 +25,10 @@ interface Requester {
   Request create(String key, ToBeSigned toBeSigned);
 
   /** Submits a request, which may be known already. The answer's signature is unverified. */
-  Answer submit(Request request, Optional<Octets> content, Duration patience)
+  Answer submit(Request request, Optional<Octets> content, Duration timeout)
       throws InterruptedException;
 
-  Answer await(String id, Duration patience) throws InterruptedException;
+  Answer await(String id, Duration timeout) throws InterruptedException;
 
   /** Uses the client library. */
   record OfRing(RingAccess access) implements Requester {
@@ -51,15 +51,15 @@ interface Requester {
     }
 
     @Override
-    public Answer submit(Request request, Optional<Octets> content, Duration patience)
+    public Answer submit(Request request, Optional<Octets> content, Duration timeout)
         throws InterruptedException {
       SignedRequest signed = SignedRequest.verified(request.jws(), access.ring());
-      return access.submitter().run(signed, content, Optional.empty(), patience, seen -> {});
+      return access.submitter().run(signed, content, Optional.empty(), timeout, seen -> {});
     }
 
     @Override
-    public Answer await(String id, Duration patience) throws InterruptedException {
-      return access.submitter().await(id, patience);
+    public Answer await(String id, Duration timeout) throws InterruptedException {
+      return access.submitter().await(id, timeout);
     }
   }
 }

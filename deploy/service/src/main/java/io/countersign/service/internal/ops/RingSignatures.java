@@ -73,12 +73,12 @@ public final class RingSignatures {
                     "the ring has no key " + key + ": create it, or correct the policy"));
   }
 
-  Result sign(Call call, Clear clear, byte[] payload, Duration patience)
+  Result sign(Call call, Plaintext plaintext, byte[] payload, Duration timeout)
       throws GeneralSecurityException, IOException {
     Protection side = call.outgoing();
     call.used(uid(side.key()), side.mechanism());
     requiredKey(side.key());
-    Message message = Message.of(call, side.mechanism(), uid(side.key()), clear);
+    Message message = Message.of(call, side.mechanism(), uid(side.key()), plaintext);
     ToBeSigned toBeSigned =
         read(call.caller().name() + ": " + call.sentence(), algorithm(side.mechanism()), message);
     Tickets.Ticket fresh = ticket(call, message, toBeSigned, payload.length > 0);
@@ -86,7 +86,7 @@ public final class RingSignatures {
     call.requested(ticket.id());
     try {
       return outcome(
-          ticket, () -> requester.submit(ticket.request(), toBeSigned.content(), patience));
+          ticket, () -> requester.submit(ticket.request(), toBeSigned.content(), timeout));
     } catch (ClientException e) {
       if (ticket.equals(fresh) && e.status() / 100 == 4 && !e.transientFailure()) {
         tickets.close(ticket); // Never accepted, so it holds no approvals.
@@ -125,7 +125,7 @@ public final class RingSignatures {
 
   private static ToBeSigned read(String name, SignatureAlgorithm algorithm, Message message)
       throws GeneralSecurityException, IOException {
-    if (message.clear().isWhole()) {
+    if (message.plaintext().isWhole()) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       message.feed(bytes::write);
       return ToBeSigned.read(name, algorithm, new ByteArrayInputStream(bytes.toByteArray()));
@@ -143,7 +143,7 @@ public final class RingSignatures {
   }
 
   /** Follows a request for the caller who made it, if the policy still allows the sentence. */
-  Result poll(Policy policy, Caller caller, String id, Duration patience) {
+  Result poll(Policy policy, Caller caller, String id, Duration timeout) {
     Tickets.Ticket ticket =
         tickets
             .withId(id)
@@ -156,7 +156,7 @@ public final class RingSignatures {
                         "you have no such request: check the id, or repeat the call"));
     policy.decide(caller, new Sentence(Operation.SIGN, ticket.from(), ticket.to(), ticket.type()));
     try {
-      return outcome(ticket, () -> requester.await(id, patience));
+      return outcome(ticket, () -> requester.await(id, timeout));
     } catch (ClientException e) {
       throw failure(e, ticket);
     }

@@ -22,10 +22,10 @@ final class Segments {
     return new AesGcmHkdfStreaming(key, "HmacSha256", KEY, SEGMENT, 0);
   }
 
-  static void encrypt(byte[] key, byte[] associated, Clear clear, OutputStream out)
+  static void encrypt(byte[] key, byte[] associated, Plaintext plaintext, OutputStream out)
       throws GeneralSecurityException, IOException {
     OutputStream segments = aead(key).newEncryptingStream(new Sink(out::write), associated);
-    clear.copyTo(segments);
+    plaintext.copyTo(segments);
     segments.close(); // Marks the last segment, so it must not happen after a failure.
   }
 

@@ -45,13 +45,13 @@ final class Signing {
    *
    * @param payload the data again, or nothing for a detached JWS
    */
-  Result sign(Call call, Clear clear, byte[] payload, Duration patience)
+  Result sign(Call call, Plaintext plaintext, byte[] payload, Duration timeout)
       throws GeneralSecurityException, IOException {
     if (call.outgoing().ringKey()) {
-      return ring.sign(call, clear, payload, patience);
+      return ring.sign(call, plaintext, payload, timeout);
     }
     Keys.Version key = keys.current(call);
-    Message message = Message.of(call, key.mechanism(), key.uid(), clear);
+    Message message = Message.of(call, key.mechanism(), key.uid(), plaintext);
     // A stream is read only once, so an engine that fails after this point fails the call.
     Accumulator accumulator = start(key);
     message.feed(accumulator::update);
@@ -70,21 +70,21 @@ final class Signing {
     }
     byte[][] parts = Compact.split(jws, JWS_PARTS);
     byte[] payload = Compact.decode(parts[1]);
-    verifyJws(call, parts, Clear.of(call.type(), payload));
+    verifyJws(call, parts, Plaintext.of(call.type(), payload));
     return payload;
   }
 
   /** Checks a signature that comes apart from its data. */
-  void verify(Call call, Clear clear, byte[] signature)
+  void verify(Call call, Plaintext plaintext, byte[] signature)
       throws GeneralSecurityException, IOException {
     Protection side = call.incoming();
     if (side.managed()) {
       byte[][] parts = Compact.split(signature, JWS_PARTS);
       if (parts[1].length > 0
-          && !(clear.isWhole() && Arrays.equals(Compact.decode(parts[1]), clear.bytes()))) {
+          && !(plaintext.isWhole() && Arrays.equals(Compact.decode(parts[1]), plaintext.bytes()))) {
         throw new Rejected("the JWS holds other data");
       }
-      verifyJws(call, parts, clear);
+      verifyJws(call, parts, plaintext);
       return;
     }
     List<Check> checks = new ArrayList<>();
@@ -95,11 +95,11 @@ final class Signing {
         checks.add(check(key));
       }
     }
-    Check passed = firstMatch(checks, new Message(null, clear), signature);
+    Check passed = firstMatch(checks, new Message(null, plaintext), signature);
     call.used(passed.uid(), passed.mechanism());
   }
 
-  private void verifyJws(Call call, byte[][] parts, Clear clear)
+  private void verifyJws(Call call, byte[][] parts, Plaintext plaintext)
       throws GeneralSecurityException, IOException {
     Header header = Header.decode(parts[0]);
     Protection side = call.incoming();
@@ -115,7 +115,7 @@ final class Signing {
     } else {
       check = check(keys.named(call, header));
     }
-    firstMatch(List.of(check), new Message(parts[0], clear), Compact.decode(parts[2]));
+    firstMatch(List.of(check), new Message(parts[0], plaintext), Compact.decode(parts[2]));
   }
 
   private static Check check(Keys.Version key) throws GeneralSecurityException {

@@ -150,8 +150,8 @@ class EncryptionTest {
       fails(() -> bench.stream(bench.call("decrypt"), Bench.flipped(sealed, 1_500_000)));
       assertThatThrownBy(() -> bench.stream(bench.call("encrypt"), new byte[(2 << 20) + 1]))
           .hasMessageContaining("at most 2097152 bytes");
-      byte[] largestWhole = bench.stream(bench.call("encrypt"), new byte[Clear.IN_MEMORY]);
-      assertThat(bench.stream(bench.call("decrypt"), largestWhole)).hasSize(Clear.IN_MEMORY);
+      byte[] largestWhole = bench.stream(bench.call("encrypt"), new byte[Plaintext.IN_MEMORY]);
+      assertThat(bench.stream(bench.call("decrypt"), largestWhole)).hasSize(Plaintext.IN_MEMORY);
     }
   }
 

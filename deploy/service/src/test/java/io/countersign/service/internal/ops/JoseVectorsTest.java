@@ -120,7 +120,7 @@ class JoseVectorsTest {
       Compact.decode(parts[0]);
       DataType any = new DataType("any", DataType.Form.BYTES, 0, Long.MAX_VALUE);
       Accumulator accumulator = Accumulator.start(mechanism, key, null);
-      new Message(parts[0], Clear.of(any, Compact.decode(parts[1]))).feed(accumulator::update);
+      new Message(parts[0], Plaintext.of(any, Compact.decode(parts[1]))).feed(accumulator::update);
       return accumulator.matches(Compact.decode(parts[2]));
     } catch (Rejected e) {
       return false;

@@ -54,13 +54,13 @@ final class MockRing implements Requester {
   }
 
   @Override
-  public Answer submit(Request request, Optional<Octets> content, Duration patience) {
+  public Answer submit(Request request, Optional<Octets> content, Duration timeout) {
     submitted.put(request.id(), Objects.requireNonNull(created.get(request.id())));
-    return await(request.id(), patience);
+    return await(request.id(), timeout);
   }
 
   @Override
-  public Answer await(String id, Duration patience) {
+  public Answer await(String id, Duration timeout) {
     try {
       Signature signer = Signature.getInstance("NONEwithRSA");
       signer.initSign(KEY.getPrivate());

@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** The rules that the current record sets for a held key. */
-final class Standing {
+final class HeldKeyRules {
   private static final int MAX_STATEMENTS = 32;
 
-  private Standing() {}
+  private HeldKeyRules() {}
 
   /** Returns true if a record has revoked the card or replaced it. */
   static boolean hasEnded(Ring ring, StoredKey key) {

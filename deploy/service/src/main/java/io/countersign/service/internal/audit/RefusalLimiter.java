@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * Keeps unauthenticated callers from filling the disk. In each period the first few refusals get an
  * entry, and the rest are counted. One address cannot use up the entries of the others.
  */
-final class Strangers {
+final class RefusalLimiter {
   static final int PER_ADDRESS = 10;
   static final int IN_ALL = 100;
 

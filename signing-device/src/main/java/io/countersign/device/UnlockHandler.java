@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * request with the quorum of this device's agents. Called by the device actor; slow work runs on
  * the compute dispatcher.
  */
-final class UnlockDesk {
-  private static final Logger LOG = LoggerFactory.getLogger(UnlockDesk.class);
+final class UnlockHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(UnlockHandler.class);
 
   private final LockSetup setup;
   private final ShareLocks locks;
@@ -42,7 +42,7 @@ final class UnlockDesk {
   private final int approvalsMax;
   private final AtomicBoolean settling = new AtomicBoolean();
 
-  UnlockDesk(LockSetup setup, ShareLocks locks, Executor compute, int approvalsMax) {
+  UnlockHandler(LockSetup setup, ShareLocks locks, Executor compute, int approvalsMax) {
     this.setup = setup;
     this.locks = locks;
     this.compute = compute;

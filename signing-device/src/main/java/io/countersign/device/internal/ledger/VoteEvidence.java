@@ -22,13 +22,13 @@ import java.util.OptionalInt;
  *     seconds
  * @param mandate the batch or grant that they approved, if not the request itself
  */
-public record Grounds(
+public record VoteEvidence(
     String requesterSerial,
     List<Approver> approvers,
     boolean chain,
     long until,
     Optional<Parent> mandate) {
-  public Grounds {
+  public VoteEvidence {
     approvers = List.copyOf(approvers);
   }
 
@@ -57,7 +57,7 @@ public record Grounds(
   }
 
   /** Summarizes verified approvals. Names are interned, because thousands of votes repeat them. */
-  static Grounds of(SignedRequest request, List<String> texts, Optional<Slot> slot) {
+  static VoteEvidence of(SignedRequest request, List<String> texts, Optional<Slot> slot) {
     List<SignedApproval> approvals = texts.stream().map(SignedApproval::again).toList();
     boolean chain = true;
     for (int i = 0; chain && i < approvals.size(); i++) {
@@ -65,9 +65,9 @@ public record Grounds(
       chain =
           i == 0 ? after.isEmpty() : !after.isEmpty() && after.equals(approvals.get(i - 1).link());
     }
-    return new Grounds(
+    return new VoteEvidence(
         request.jws().keyId().intern(),
-        approvals.stream().map(Grounds::approver).toList(),
+        approvals.stream().map(VoteEvidence::approver).toList(),
         chain,
         approvals.stream()
             .mapToLong(one -> one.approval().expires())

@@ -1,6 +1,6 @@
 package io.countersign.device.internal.core;
 
-import io.countersign.device.internal.ledger.Grounds;
+import io.countersign.device.internal.ledger.VoteEvidence;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -14,14 +14,14 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
- * Judges the {@link Grounds} of a vote again before a share is used. A vote does not preserve a
+ * Judges the {@link VoteEvidence} of a vote again before a share is used. A vote does not preserve a
  * right that a later configuration record took away (I3), and does not extend an approval (I2).
  */
-final class GroundsCheck {
+final class VoteEvidenceCheck {
   private final Ring ring;
   private final String self;
 
-  GroundsCheck(Ring ring, String self) {
+  VoteEvidenceCheck(Ring ring, String self) {
     this.ring = ring;
     this.self = self;
   }
@@ -33,39 +33,39 @@ final class GroundsCheck {
    *     approval:revoked}, {@code approval:agent}, {@code approval:card}, those of {@link
    *     Quorum#requireEntitled}, those of {@link Acting#requireAllowed}, {@code quorum:changed}
    */
-  void requireAllowed(Grounds grounds, SigningRequest asked) {
-    requireRequester(grounds, asked);
+  void requireAllowed(VoteEvidence evidence, SigningRequest asked) {
+    requireRequester(evidence, asked);
     Quorum quorum =
-        grounds
+        evidence
             .mandate()
             .map(parent -> Quorum.ofUse(ring, parent.request(), asked, self))
             .orElseGet(() -> Quorum.of(ring, asked, self));
-    grounds.approvers().forEach(approver -> requireApprover(approver, quorum));
+    evidence.approvers().forEach(approver -> requireApprover(approver, quorum));
     eachActing(
-        grounds,
+        evidence,
         acting -> {
           acting.requireAllowed(ring, quorum.request());
           quorum.requireEntitled(acting);
         });
-    if (grounds.approvers().size() < quorum.need()) {
+    if (evidence.approvers().size() < quorum.need()) {
       throw outdated(
           "quorum:changed",
           "the vote rests on %d approvals, and %s now needs %d"
-              .formatted(grounds.approvers().size(), self, quorum.need()));
+              .formatted(evidence.approvers().size(), self, quorum.need()));
     }
-    if (quorum.chained() && !grounds.chain()) {
+    if (quorum.chained() && !evidence.chain()) {
       throw outdated(
           "quorum:changed", "key " + asked.key() + " now needs approvals that form a chain");
     }
   }
 
-  private void requireRequester(Grounds grounds, SigningRequest asked) {
+  private void requireRequester(VoteEvidence evidence, SigningRequest asked) {
     String name = asked.requester();
     if (ring.revokes(name)) {
       throw new RefusalException(
           Code.EXPIRED, "request:revoked", "the requester " + name + " is revoked");
     }
-    if (ring.party(name).filter(p -> p.serial().equals(grounds.requesterSerial())).isEmpty()) {
+    if (ring.party(name).filter(p -> p.serial().equals(evidence.requesterSerial())).isEmpty()) {
       throw new RefusalException(
           Code.EXPIRED, "request:revoked", "the key of the requester " + name + " was replaced");
     }
@@ -77,7 +77,7 @@ final class GroundsCheck {
     }
   }
 
-  private void requireApprover(Grounds.Approver approver, Quorum quorum) {
+  private void requireApprover(VoteEvidence.Approver approver, Quorum quorum) {
     String name = approver.name();
     Ring.Agent agent =
         ring.agent(name, approver.device())
@@ -101,10 +101,10 @@ final class GroundsCheck {
    *
    * @throws RefusalException {@code approval:expired}, {@code delegation:expired}
    */
-  void requireUnexpired(Grounds grounds, SigningRequest asked, Instant now) {
-    eachActing(grounds, acting -> acting.requireValidAt(ring, asked, now));
-    long until = grounds.until();
-    for (Grounds.Approver approver : grounds.approvers()) {
+  void requireUnexpired(VoteEvidence evidence, SigningRequest asked, Instant now) {
+    eachActing(evidence, acting -> acting.requireValidAt(ring, asked, now));
+    long until = evidence.until();
+    for (VoteEvidence.Approver approver : evidence.approvers()) {
       long cardEnd =
           ring.agent(approver.name(), approver.device())
               .map(agent -> Renewal.cardEnd(agent, asked))
@@ -119,9 +119,9 @@ final class GroundsCheck {
   }
 
   /** Runs a check on each delegation and role behind a vote. */
-  static void eachActing(Grounds grounds, Consumer<Acting> check) {
+  static void eachActing(VoteEvidence evidence, Consumer<Acting> check) {
     try {
-      grounds.acting().forEach(check);
+      evidence.acting().forEach(check);
     } catch (EvidenceException e) {
       throw outdated(e.check(), RefusalException.of(e).detail());
     }

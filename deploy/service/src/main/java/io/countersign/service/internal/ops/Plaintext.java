@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Clear data whose type is checked: at once if it fits in memory, and otherwise while it is copied.
  */
-final class Clear {
+final class Plaintext {
   /** The size up to which a stream is treated as one piece. */
   static final int IN_MEMORY = DataType.MAX_CHECKED_SIZE;
 
@@ -19,22 +19,22 @@ final class Clear {
   private final byte[] start;
   private final @Nullable InputStream rest;
 
-  private Clear(DataType type, byte[] start, @Nullable InputStream rest) {
+  private Plaintext(DataType type, byte[] start, @Nullable InputStream rest) {
     this.type = type;
     this.start = start;
     this.rest = rest;
   }
 
-  static Clear of(DataType type, byte[] data) {
+  static Plaintext of(DataType type, byte[] data) {
     type.check(data);
-    return new Clear(type, data, null);
+    return new Plaintext(type, data, null);
   }
 
-  static Clear read(DataType type, InputStream in) throws IOException {
+  static Plaintext read(DataType type, InputStream in) throws IOException {
     byte[] start = in.readNBytes(IN_MEMORY + 1);
     return start.length <= IN_MEMORY || start.length > type.maxSize()
         ? of(type, start)
-        : new Clear(type, start, in);
+        : new Plaintext(type, start, in);
   }
 
   boolean isWhole() {

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Keeps a service in step with the ring: its records, its policy, and the root key of new services.
  * A step that fails is logged and repeated in the next round. Rounds must not overlap.
  */
-final class Upkeep {
-  private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+final class RingSync {
+  private static final Logger LOG = LoggerFactory.getLogger(RingSync.class);
 
   private final NodeKeys keys;
   private final RingContact contact;
@@ -45,7 +45,7 @@ final class Upkeep {
     void run() throws IOException, InterruptedException;
   }
 
-  Upkeep(
+  RingSync(
       NodeKeys keys,
       RingAccess access,
       RingContact contact,
