@@ -40,9 +40,7 @@ public final class HeldKey implements AutoCloseable {
    * @throws IllegalStateException with the reason, if libcrypto is not usable
    */
   public static void requireLibcrypto() {
-    if (!LibcryptoAgreement.USABLE || !LibcryptoPrimes.BOUND) {
-      throw new IllegalStateException("held keys need libcrypto: " + Libcrypto.description());
-    }
+    KeyWrap.requireLibcrypto();
   }
 
   /** Generates both keys. That takes about a second for 3072 bits. */

@@ -91,8 +91,14 @@ public final class KeyWrap {
     return Arrays.copyOfRange(wrapped.toByteArray(), NONCE, wrapped.length());
   }
 
+  static void requireLibcrypto() {
+    if (!LibcryptoAgreement.USABLE || !LibcryptoPrimes.BOUND) {
+      throw new IllegalStateException("held keys need libcrypto: " + Libcrypto.description());
+    }
+  }
+
   private static OpensslDerivedKey secure(DerivedKey key) {
-    HeldKey.requireLibcrypto();
+    requireLibcrypto();
     return (OpensslDerivedKey) key;
   }
 }

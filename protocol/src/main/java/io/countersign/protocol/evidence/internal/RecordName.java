@@ -32,10 +32,6 @@ public final class RecordName {
 
   /** Returns the name that asks for the admin key's usual quorums. It is valid for any record. */
   public static String ordinary(Ring ring) {
-    return ordinary(ring.sequence() + 1, ring.name());
-  }
-
-  static String ordinary(long sequence, String ring) {
-    return "record-" + sequence + "-of-" + ring;
+    return Renewal.ordinaryName(ring.sequence() + 1, ring.name());
   }
 }

@@ -41,7 +41,12 @@ public final class Renewal {
   public static String requestName(Ring ring, RingRecord next) {
     return onlyRenews(ring, new Configuration(next, ring.policy()))
         ? requestName(next.sequence(), next.ring())
-        : RecordName.ordinary(next.sequence(), next.ring());
+        : ordinaryName(next.sequence(), next.ring());
+  }
+
+  /** Returns the name of a request that declares no renewal. */
+  static String ordinaryName(long sequence, String ring) {
+    return "record-" + sequence + "-of-" + ring;
   }
 
   static String requestName(long sequence, String ring) {

@@ -215,7 +215,7 @@ public final class Roster {
         SigningRequest.MODE_ANY,
         "00".repeat(AdminDocument.ALGORITHM.digestLength()),
         0,
-        RecordName.ordinary(record.sequence() + 1, record.ring()),
+        Renewal.ordinaryName(record.sequence() + 1, record.ring()),
         SigningRequest.FORM_CONTENT,
         requester,
         1,

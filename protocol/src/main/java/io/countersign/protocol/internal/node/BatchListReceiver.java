@@ -17,6 +17,9 @@ import java.util.Optional;
  * thread-safe.
  */
 public final class BatchListReceiver {
+  /** Content up to this size, which every grant is below, is always sent. */
+  static final int SHORT_BYTES = 2048;
+
   static final int KEPT = 4;
   static final String LACKING = "mandate:list";
 
@@ -37,7 +40,7 @@ public final class BatchListReceiver {
           .map(list -> new Use(use.parent(), list, use.slot()))
           .map(whole -> new DeviceProtocol.PrepareUse(entry.prepare(), whole));
     }
-    if (length > BatchListSender.SHORT_BYTES
+    if (length > SHORT_BYTES
         && length <= Mandate.MAX_BYTES
         && use.parent().length() <= SignedRequest.MAX_CHARS) {
       lists.put(use.parent(), use.content());

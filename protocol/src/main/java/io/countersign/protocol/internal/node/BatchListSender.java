@@ -14,8 +14,6 @@ import java.util.Set;
  * {@link BatchListReceiver} puts it back, or says that it no longer has it. Not thread-safe.
  */
 public final class BatchListSender {
-  /** Content up to this size, which every grant is below, is always sent. */
-  static final int SHORT_BYTES = 2048;
 
   /** For each device, the requests of the batches whose lists it should have, latest last. */
   private final Map<String, Set<String>> sent = new HashMap<>();
@@ -23,7 +21,7 @@ public final class BatchListSender {
   /** Returns the message to send: without its list, if the recipient should have that. */
   public WireMessage shortened(String to, WireMessage message) {
     if (!(message instanceof DeviceProtocol.PrepareUse entry)
-        || entry.use().content().length() <= SHORT_BYTES) {
+        || entry.use().content().length() <= BatchListReceiver.SHORT_BYTES) {
       return message;
     }
     Use use = entry.use();

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** Applies a key's limits to content that has passed the {@link SigningRule}. */
 public final class LimitRule {
   /** The check code of content that is outside the limits of its key. */
-  public static final String CHECK = "content:limit";
+  public static final String CHECK = Breach.CHECK;
 
   /** The check code of a time that is too far from the clock. An honest sender can be too late. */
-  public static final String TIME_CHECK = "content:time";
+  public static final String TIME_CHECK = Breach.TIME_CHECK;
 
   private LimitRule() {}
 

@@ -33,12 +33,14 @@ public record NameLimits(List<NameRule> permitted, List<NameRule> excluded) {
    * are not limited. Its certificate must have them, or narrower ones, as a critical extension.
    */
   public Optional<NameConstraints> constraints() {
-    return isEmpty() ? Optional.empty() : Optional.of(new Subtrees(this).constraints());
+    return isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Subtrees(permitted, excluded).constraints());
   }
 
   void requireConstraints(Optional<NameConstraints> found) {
     Breach.unless(
-        isEmpty() || found.filter(new Subtrees(this)::areKeptBy).isPresent(),
+        isEmpty() || found.filter(new Subtrees(permitted, excluded)::areKeptBy).isPresent(),
         "a CA certificate needs critical name constraints that repeat the key's limits on names");
   }
 

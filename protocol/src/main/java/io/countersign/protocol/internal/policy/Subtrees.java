@@ -21,16 +21,16 @@ final class Subtrees {
   private final List<GeneralName> permitted = new ArrayList<>();
   private final List<GeneralName> excluded = new ArrayList<>();
 
-  Subtrees(NameLimits limits) {
-    limits.permitted().forEach(rule -> permitted.addAll(names(rule)));
-    for (NameRule rule : limits.excluded()) {
+  Subtrees(List<NameRule> permittedRules, List<NameRule> excludedRules) {
+    permittedRules.forEach(rule -> permitted.addAll(names(rule)));
+    for (NameRule rule : excludedRules) {
       excluded.addAll(names(rule));
       if (rule instanceof NameRule.Domain domain && domain.type().equals(NameRule.DNS)) {
         excluded.addAll(names(new NameRule.Domain(NameRule.EMAIL, "", domain.host())));
         excluded.addAll(names(new NameRule.Domain(NameRule.URI, "", domain.host())));
       }
     }
-    if (!limits.permitted().isEmpty()) {
+    if (!permittedRules.isEmpty()) {
       // Name constraints leave a type without a subtree unconstrained.
       Stream.of(GeneralName.dNSName, GeneralName.rfc822Name, GeneralName.uniformResourceIdentifier)
           .filter(type -> !has(permitted, type))

@@ -20,7 +20,7 @@ class BatchListTest {
   private final BatchListReceiver receiver = new BatchListReceiver();
 
   private static PrepareUse entry(int batch, int slot) {
-    return entry(batch, slot, BatchListSender.SHORT_BYTES + 1);
+    return entry(batch, slot, BatchListReceiver.SHORT_BYTES + 1);
   }
 
   private static PrepareUse entry(int batch, int slot, int length) {
@@ -54,8 +54,8 @@ class BatchListTest {
 
   @Test
   void shortContentAlwaysTravels() {
-    assertThat(travels(entry(1, 0, BatchListSender.SHORT_BYTES))).isTrue();
-    assertThat(travels(entry(1, 1, BatchListSender.SHORT_BYTES))).isTrue();
+    assertThat(travels(entry(1, 0, BatchListReceiver.SHORT_BYTES))).isTrue();
+    assertThat(travels(entry(1, 1, BatchListReceiver.SHORT_BYTES))).isTrue();
   }
 
   @Test
