@@ -1,5 +1,11 @@
 package io.countersign.deploy.simulate;
 
+import io.countersign.deploy.simulate.internal.fixture.FixtureRing;
+import io.countersign.deploy.simulate.internal.fixture.PairedPrimes;
+import io.countersign.deploy.simulate.internal.fixture.SeededRandom;
+import io.countersign.deploy.simulate.internal.people.Membership;
+import io.countersign.deploy.simulate.internal.site.Client;
+import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;

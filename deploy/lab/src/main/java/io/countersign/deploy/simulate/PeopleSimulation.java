@@ -1,6 +1,16 @@
 package io.countersign.deploy.simulate;
 
 import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.simulate.internal.people.Approvers;
+import io.countersign.deploy.simulate.internal.people.Matter;
+import io.countersign.deploy.simulate.internal.people.Membership;
+import io.countersign.deploy.simulate.internal.people.PeopleChecker;
+import io.countersign.deploy.simulate.internal.people.ReplayingCoordinator;
+import io.countersign.deploy.simulate.internal.people.Roster;
+import io.countersign.deploy.simulate.internal.site.Client;
+import io.countersign.deploy.simulate.internal.site.Node;
+import io.countersign.deploy.simulate.internal.site.Site;
+import io.countersign.deploy.simulate.internal.site.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

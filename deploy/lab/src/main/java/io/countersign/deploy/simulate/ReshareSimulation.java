@@ -1,5 +1,20 @@
 package io.countersign.deploy.simulate;
 
+import io.countersign.deploy.simulate.internal.fault.ByzantineDevice;
+import io.countersign.deploy.simulate.internal.fault.CrashPoints;
+import io.countersign.deploy.simulate.internal.fault.Nemesis;
+import io.countersign.deploy.simulate.internal.fault.Restorer;
+import io.countersign.deploy.simulate.internal.fixture.FixtureRing;
+import io.countersign.deploy.simulate.internal.reshare.ReshareChecker;
+import io.countersign.deploy.simulate.internal.reshare.ReshareScenario;
+import io.countersign.deploy.simulate.internal.site.Client;
+import io.countersign.deploy.simulate.internal.site.DeviceNode;
+import io.countersign.deploy.simulate.internal.site.Node;
+import io.countersign.deploy.simulate.internal.site.RollbackChecker;
+import io.countersign.deploy.simulate.internal.site.ShareFolder;
+import io.countersign.deploy.simulate.internal.site.Site;
+import io.countersign.deploy.simulate.internal.site.World;
+import io.countersign.deploy.simulate.internal.storage.SimulatedDisk;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;

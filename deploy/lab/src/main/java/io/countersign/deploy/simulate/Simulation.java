@@ -1,5 +1,16 @@
 package io.countersign.deploy.simulate;
 
+import io.countersign.deploy.simulate.internal.fault.ByzantineCoordinator;
+import io.countersign.deploy.simulate.internal.fault.Nemesis;
+import io.countersign.deploy.simulate.internal.fixture.RenewalRecord;
+import io.countersign.deploy.simulate.internal.runtime.SimulatedClock;
+import io.countersign.deploy.simulate.internal.site.Client;
+import io.countersign.deploy.simulate.internal.site.CoordinatorNode;
+import io.countersign.deploy.simulate.internal.site.DeviceNode;
+import io.countersign.deploy.simulate.internal.site.InvariantChecker;
+import io.countersign.deploy.simulate.internal.site.Node;
+import io.countersign.deploy.simulate.internal.site.Site;
+import io.countersign.deploy.simulate.internal.site.World;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.countersign.deploy.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.deploy.simulate.internal.reshare.ReshareScenario;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

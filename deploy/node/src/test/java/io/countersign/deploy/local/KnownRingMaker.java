@@ -34,9 +34,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Generates the simulator's ring, {@code simulate/known-ring.json}: its configuration record and
- * all its secrets, which are therefore public. Run it again only when the record format changes,
- * because that changes the meaning of every seed.
+ * Generates the simulator's ring, {@code simulate/internal/fixture/known-ring.json}: its
+ * configuration record and all its secrets, which are therefore public. Run it again only when the
+ * record format changes, because that changes the meaning of every seed.
  */
 public final class KnownRingMaker {
   private static final Instant ISSUED = Instant.parse("2026-01-01T00:00:00Z");

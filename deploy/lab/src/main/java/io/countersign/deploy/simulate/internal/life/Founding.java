@@ -1,0 +1,166 @@
+package io.countersign.deploy.simulate.internal.life;
+
+import io.countersign.deploy.simulate.internal.fault.ByzantineCoordinator;
+import io.countersign.deploy.simulate.internal.fixture.DerivedKeys;
+import io.countersign.deploy.simulate.internal.fixture.FixtureRing;
+import io.countersign.deploy.simulate.internal.fixture.PairedPrimes;
+import io.countersign.deploy.simulate.internal.fixture.SeededRandom;
+import io.countersign.deploy.simulate.internal.runtime.SimulatedClock;
+import io.countersign.deploy.simulate.internal.site.Client;
+import io.countersign.deploy.simulate.internal.site.ShareFolder;
+import io.countersign.deploy.simulate.internal.site.Site;
+import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.IdentityPublicKey;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.PublicRecordEntry;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.RecordKeys;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Dealer;
+import io.countersign.protocol.thresholdrsa.Dealing;
+import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.ImportedKey;
+import io.countersign.protocol.thresholdrsa.KeyId;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import java.security.spec.RSAPrivateCrtKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * The ring with which a {@link Life} begins. Three people serve every device, and two of them are
+ * its quorum. The node {@link #DESK} holds the card of one. No device has a guard.
+ *
+ * @param files the share files of each device
+ */
+record Founding(
+    String record, Ring ring, Map<KeyId, Dealing> dealt, Map<String, Map<String, Octets>> files) {
+  static final String DESK = "desk";
+  static final List<String> KEYS = List.of(RingRecord.SWA, Client.KEY);
+  static final List<String> FOUNDERS = List.of("ada", "ben", "cy");
+
+  /** The founder whose card is held. */
+  static final String HELD = "ben";
+
+  static final int QUORUM = 2;
+
+  private static final List<String> DEVICES = List.of("amber", "basalt", "cobalt", "dolomite");
+  private static final Map<Threshold, Founding> MADE = new ConcurrentHashMap<>();
+
+  /** Returns the ring whose two keys have this threshold, of at most four devices. */
+  static Founding of(Threshold threshold) {
+    return MADE.computeIfAbsent(threshold, Founding::found);
+  }
+
+  /** Returns the ring for one run. */
+  FixtureRing fixture() {
+    return new FixtureRing(record, ring, dealt);
+  }
+
+  private static Founding found(Threshold threshold) {
+    List<String> devices = DEVICES.subList(0, threshold.n());
+    Instant now = SimulatedClock.rightAt(Duration.ZERO);
+    PairedPrimes primes = new PairedPrimes(FixtureRing.get());
+    RSAPrivateCrtKeySpec admin = primes.ringKey();
+    Map<KeyId, Dealing> dealt = new HashMap<>();
+    List<RingRecord.KeyEntry> keys = new ArrayList<>();
+    for (String name : KEYS) {
+      ImportedKey secret = ImportedKey.of(name.equals(RingRecord.SWA) ? admin : primes.ringKey());
+      Dealing dealing =
+          new Dealer(Engines.best(), new SeededRandom(keys.size()))
+              .deal(secret, threshold, Set.of(Family.ADD));
+      PublicRecord sharing = dealing.record(Family.ADD);
+      dealt.put(sharing.keyId(), dealing);
+      keys.add(
+          new RingRecord.KeyEntry(
+              signed(admin, KeyRecord.TYPE, Json.write(metadata(name, sharing, devices))),
+              List.of(PublicRecordEntry.of(sharing))));
+    }
+    AccessPolicy policy = AccessPolicy.NONE.with(new AccessPolicy.Requester(Client.NAME, "", KEYS));
+    List<RingRecord.AgentEntry> agents = new ArrayList<>();
+    long end = now.plus(SimulatedCard.VALIDITY).getEpochSecond();
+    for (String name : FOUNDERS) {
+      SimulatedCard card = new SimulatedCard(name, FOUNDERS.indexOf(name));
+      Enrolment enrolment = card.enrolment(name.equals(HELD), now);
+      policy = card.enrolledIn(policy, enrolment);
+      devices.forEach(
+          device ->
+              agents.add(
+                  new RingRecord.AgentEntry(
+                      name, device, "", enrolment.userKey(), end, false, KEYS)));
+    }
+    RingRecord first =
+        new RingRecord(
+            RingRecord.VERSION,
+            "life",
+            0,
+            RingRecord.NO_PREVIOUS,
+            now.getEpochSecond(),
+            parties(devices),
+            agents,
+            keys,
+            List.of());
+    String record = signed(admin, RingRecord.TYPE, new Configuration(first, policy).firstPayload());
+    FixtureRing known = new FixtureRing(record, FixtureRing.pinned(record), dealt);
+    return new Founding(
+        record,
+        known.ring(),
+        dealt,
+        devices.stream()
+            .collect(Collectors.toMap(name -> name, name -> ShareFolder.dealt(known, name))));
+  }
+
+  private static List<RingRecord.PartyEntry> parties(List<String> devices) {
+    List<RingRecord.PartyEntry> parties = new ArrayList<>();
+    devices.forEach(name -> parties.add(DerivedKeys.of(name, 0).entry(Role.DEVICE)));
+    parties.add(DerivedKeys.of(DESK, 0).entry(Role.AGENTS));
+    parties.add(DerivedKeys.of(Site.COORDINATOR, 0).entry(Role.COORDINATOR));
+    parties.add(DerivedKeys.of(ByzantineCoordinator.NAME, 0).entry(Role.COORDINATOR));
+    parties.add(DerivedKeys.of(Client.NAME, 0).entry(Role.REQUESTER));
+    return parties;
+  }
+
+  private static KeyRecord metadata(String name, PublicRecord sharing, List<String> devices) {
+    Purposes purposes =
+        Purposes.ofField(name.equals(RingRecord.SWA) ? Purposes.ADMIN : "document,crl");
+    List<KeyRecord.Device> holders = new ArrayList<>();
+    for (String device : devices) {
+      IdentityPublicKey identity = DerivedKeys.of(device, 0).identity().publicKey();
+      holders.add(
+          new KeyRecord.Device(
+              holders.size() + 1, device, identity.serial(), Octets.of(identity.spki()).hex()));
+    }
+    return new KeyRecord(
+        purposes.recordVersion(),
+        name,
+        1,
+        purposes.field(),
+        sharing.threshold().t(),
+        Map.of(Family.ADD.label(), sharing.keyId().toString()),
+        Map.of("parallel", List.of(Errand.ALGORITHM.label())),
+        holders,
+        devices.stream().collect(Collectors.toMap(device -> device, device -> QUORUM)),
+        false,
+        true);
+  }
+
+  private static String signed(RSAPrivateCrtKeySpec key, String type, byte[] payload) {
+    String serial = Ring.serial(RecordKeys.rsa(key.getModulus(), key.getPublicExponent()));
+    return Jws.sign("RS256", type, serial, payload, bytes -> PairedPrimes.sign(key, bytes)).text();
+  }
+}

@@ -1,0 +1,316 @@
+package io.countersign.deploy.simulate.internal.life;
+
+import io.countersign.deploy.simulate.Outcome;
+import io.countersign.deploy.simulate.internal.fault.Nemesis;
+import io.countersign.deploy.simulate.internal.runtime.Trace;
+import io.countersign.deploy.simulate.internal.site.Calls;
+import io.countersign.deploy.simulate.internal.site.Client;
+import io.countersign.deploy.simulate.internal.site.Site;
+import io.countersign.deploy.simulate.internal.site.World;
+import io.countersign.deploy.simulate.internal.storage.Scratch;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.Versions;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One deterministic life of a ring of people. The seed draws its administration together with its
+ * faults, and perhaps a hostile coordinator. People approve every record, and the ring signs it. In
+ * the end the faults stop and the manual's repairs are made. Every order must then complete, the
+ * document key must sign, and the record must change (I9).
+ */
+public final class Life {
+  private static final int EVENTS = 7;
+  private static final int MOST_FAULTS = 2;
+  private static final int LAST_TRIES = 4;
+  private static final Duration WARM_UP = Duration.ofSeconds(3);
+  private static final Duration FAULTS = Duration.ofSeconds(2);
+
+  /** Long enough for every fault to end by itself. */
+  private static final Duration CALMING = Duration.ofSeconds(10);
+
+  /**
+   * Longer than the votes for an automatic record last, and than the longest pause between runs.
+   */
+  private static final Duration NEXT_TRY = Duration.ofMinutes(11);
+
+  /**
+   * The thresholds at the start. Both releases could make a ring that half of its devices can use.
+   */
+  private static final List<Threshold> SHAPES =
+      List.of(new Threshold(2, 3), new Threshold(2, 3), new Threshold(2, 4), new Threshold(3, 4));
+
+  /** What can happen, with its weight. */
+  enum Event {
+    SIGN(2),
+    BATCH(1),
+    GRANT(1),
+    REVOKE_CERTIFICATE(1),
+    ADD_PERSON(2),
+    REVOKE_PERSON(3),
+    REPLACE_CARDS(4),
+    EXPIRE_CARDS(1),
+    ADD_ROLE(1),
+    CHANGE_ROLE(1),
+    DELEGATE(1),
+    END_DELEGATION(1),
+    REPLACE_NODE(3),
+    LOCK(2),
+    REFRESH(1),
+    SCHEDULE(1),
+    ADD_DEVICE(1),
+    REPLACE_DEVICE(1),
+    REMOVE_DEVICE(1),
+    CANCEL(1),
+    LOSE_DEVICE(1),
+    BACK_UP(1),
+    RESTORE(1),
+    ROLL_BACK(2),
+    // The rest need a hostile coordinator.
+    COMMIT_TWICE(4),
+    WITHHOLD_RECORD(2),
+    FORGET_REVOCATION(1);
+
+    private final int weight;
+
+    Event(int weight) {
+      this.weight = weight;
+    }
+  }
+
+  /** What a seed has in store. The choices within each event are drawn when it happens. */
+  record Plan(Threshold shape, int version, boolean hostile, boolean faulty, List<Event> events) {
+    static Plan of(long seed) {
+      Random random = new Random(World.random(seed, "plan").nextLong());
+      boolean hostile = random.nextBoolean();
+      List<Event> urn = new ArrayList<>();
+      for (Event event : Event.values()) {
+        if (hostile || event.compareTo(Event.COMMIT_TWICE) < 0) {
+          urn.addAll(Collections.nCopies(event.weight, event));
+        }
+      }
+      List<Event> events = new ArrayList<>(random.nextBoolean() ? List.of(Event.LOCK) : List.of());
+      while (events.size() < EVENTS) {
+        events.add(urn.get(random.nextInt(urn.size())));
+      }
+      Threshold shape = SHAPES.get(random.nextInt(SHAPES.size()));
+      boolean faulty = random.nextInt(4) != 0;
+      int version = random.nextBoolean() ? AccessPolicy.RECORD_VERSION : Versions.RECORDS;
+      return new Plan(shape, version, hostile, faulty, events);
+    }
+  }
+
+  /** Everybody who takes part. */
+  record Cast(
+      Site site,
+      Calls calls,
+      LifeChecker checker,
+      Machines machines,
+      People people,
+      Requester requester,
+      Administrator administrator,
+      HostileCoordinator impostor) {
+    static Cast of(World world, Founding founding, int version) {
+      LifeChecker checker = new LifeChecker(world);
+      Site site = new Site(world, Optional.of(checker));
+      Calls calls = new Calls(world, site.coordinator);
+      Machines machines = new Machines(site, founding, checker);
+      People people = new People(world, calls, machines::ring, checker);
+      Requester requester = new Requester(site, calls, people, machines::ring);
+      HostileCoordinator impostor = new HostileCoordinator(site, calls, machines);
+      site.network.pass(impostor);
+      return new Cast(
+          site,
+          calls,
+          checker,
+          machines,
+          people,
+          requester,
+          new Administrator(site, calls, requester, machines, checker, version),
+          impostor);
+    }
+  }
+
+  private final Scratch caDatabase = Scratch.create();
+  private final Plan plan;
+  private final World world;
+  private final Cast cast;
+  private final Staffing staffing;
+  private final Keeping keeping;
+  private final Crls crls;
+  private final Nemesis nemesis;
+  private final Random random;
+
+  private Life(long seed, Plan plan, @Nullable Consumer<String> reader) {
+    Founding founding = Founding.of(plan.shape());
+    this.plan = plan;
+    world = World.of(seed, founding.fixture(), Optional.of(caDatabase.path()), reader);
+    cast = Cast.of(world, founding, plan.version());
+    staffing = new Staffing(cast, plan.hostile());
+    keeping = new Keeping(cast);
+    crls = new Crls(cast);
+    nemesis = new Nemesis(world, cast.site().network, cast.site().nodes, List.of());
+    random = world.random("life");
+  }
+
+  /**
+   * Runs one seed.
+   *
+   * @param reader receives the trace line by line; may be null
+   */
+  public static Outcome run(long seed, @Nullable Consumer<String> reader) {
+    return run(seed, Plan.of(seed), reader, cast -> {});
+  }
+
+  /**
+   * Runs a given plan.
+   *
+   * @param atEnd sees the ring before it is taken down
+   */
+  static Outcome run(
+      long seed, Plan plan, @Nullable Consumer<String> reader, Consumer<Cast> atEnd) {
+    Life life = new Life(seed, plan, reader);
+    Cast cast = life.cast;
+    try {
+      life.play();
+      atEnd.accept(cast);
+      Trace trace = life.world.trace();
+      return new Outcome(
+          seed, trace.digest(), cast.requester().signatures().size(), trace.broken());
+    } finally {
+      cast.site().close();
+      cast.impostor().close();
+      cast.machines().close();
+      life.caDatabase.close();
+    }
+  }
+
+  private void play() {
+    world.trace().say("life", plan.toString());
+    cast.site().start();
+    try {
+      cast.calls().runFor(WARM_UP);
+      keeping.snapshot();
+      for (Event event : plan.events()) {
+        world.trace().say("life", event.name());
+        nemesis.planTransient(plan.faulty() ? random.nextInt(MOST_FAULTS + 1) : 0, FAULTS);
+        cast.calls().runFor(Duration.ofMillis(random.nextInt((int) FAULTS.toMillis())));
+        happen(event);
+      }
+      finish();
+    } catch (Calls.Broken broken) {
+      // The trace has the cause.
+    }
+  }
+
+  private void happen(Event event) {
+    switch (event) {
+      case SIGN -> cast.requester().sign(cast.requester().document());
+      case BATCH -> cast.requester().signBatch();
+      case GRANT -> cast.requester().signUnderGrant();
+      case REVOKE_CERTIFICATE -> crls.revoke();
+      case ADD_PERSON -> staffing.addPerson();
+      case REVOKE_PERSON -> staffing.revokePerson();
+      case REPLACE_CARDS -> staffing.replaceCards();
+      case EXPIRE_CARDS -> staffing.expireCards();
+      case ADD_ROLE -> staffing.addRole();
+      case CHANGE_ROLE -> staffing.changeRole();
+      case DELEGATE -> staffing.delegate();
+      case END_DELEGATION -> staffing.endDelegation();
+      case REPLACE_NODE -> staffing.replaceNode();
+      case LOCK -> keeping.lock();
+      case REFRESH -> keeping.refresh();
+      case SCHEDULE -> keeping.schedule();
+      case ADD_DEVICE -> keeping.addDevice();
+      case REPLACE_DEVICE -> keeping.replaceDevice();
+      case REMOVE_DEVICE -> keeping.removeDevice();
+      case CANCEL -> keeping.cancel();
+      case LOSE_DEVICE -> keeping.loseDevice();
+      case BACK_UP -> keeping.backUp();
+      case RESTORE -> keeping.restore();
+      case ROLL_BACK -> keeping.rollBack();
+      case COMMIT_TWICE -> commitTwice();
+      case WITHHOLD_RECORD -> withholdRecord();
+      case FORGET_REVOCATION -> crls.revokeAndForget();
+    }
+  }
+
+  private void commitTwice() {
+    cast.impostor().stallResharing(true);
+    if (keeping.refresh(Client.KEY)) {
+      cast.requester().unlock(Client.KEY);
+      cast.impostor().commitTwice(Client.KEY);
+    }
+    cast.impostor().stallResharing(false);
+  }
+
+  /** The hostile coordinator has a record signed and keeps it, perhaps until the cards expire. */
+  private void withholdRecord() {
+    if (!cast.administrator().renew()) {
+      return;
+    }
+    Ring ring = cast.machines().ring();
+    Optional<Client.Order> order =
+        cast.administrator().draft("changes a title", ring, this::retitle);
+    if (order.isEmpty()) {
+      return;
+    }
+    Errand errand = cast.requester().errand(order.get());
+    List<String> approvals =
+        cast.people().actors().stream()
+            .flatMap(actor -> cast.people().approveAside(errand, actor).stream())
+            .toList();
+    cast.impostor().sign(errand, approvals, cast.impostor().holders(RingRecord.SWA));
+    cast.administrator().remember(ring.sequence() + 1, order.get());
+    if (random.nextBoolean()) {
+      staffing.expireCards();
+    }
+  }
+
+  /** Returns a change that is harmless, and no renewal. */
+  private RingChange retitle(Ring ring) {
+    AccessPolicy.Person was = ring.policy().person(cast.people().humans().get(0)).orElseThrow();
+    var is =
+        new AccessPolicy.Person(
+            was.name(), "Since record " + ring.sequence(), was.agentClass(), was.enrolment());
+    return RingChange.of(ring).policy(policy -> policy.with(is));
+  }
+
+  private void finish() {
+    if (plan.faulty()) {
+      cast.calls().runFor(CALMING);
+    }
+    nemesis.rest();
+    Requester requester = cast.requester();
+    require(keeping::repair, () -> "does not finish " + keeping.unfinished() + keeping.waits());
+    require(
+        () -> cast.administrator().change("changes a title", this::retitle),
+        () -> "cannot change its record: " + requester.lastState());
+    require(
+        () -> requester.sign(requester.document()),
+        () -> "cannot sign with key " + Client.KEY + ": " + requester.lastState());
+  }
+
+  private void require(BooleanSupplier step, Supplier<String> otherwise) {
+    for (int tries = 1; !step.getAsBoolean(); tries++) {
+      if (tries == LAST_TRIES) {
+        world.trace().broken("I9", "the ring", otherwise.get());
+        throw new Calls.Broken();
+      }
+      cast.requester().beCareful();
+      cast.calls().sleepUntil(world.now().plus(NEXT_TRY));
+    }
+  }
+}

@@ -1,0 +1,345 @@
+package io.countersign.deploy.simulate.internal.life;
+
+import akka.actor.typed.ActorRef;
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.CoordinatorCommand.Found;
+import io.countersign.coordinator.CoordinatorCommand.Reply;
+import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.status.OpenShares;
+import io.countersign.deploy.simulate.internal.site.Calls;
+import io.countersign.deploy.simulate.internal.site.Client;
+import io.countersign.deploy.simulate.internal.site.JavaVerifier;
+import io.countersign.deploy.simulate.internal.site.Site;
+import io.countersign.deploy.simulate.internal.site.World;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
+import java.security.PublicKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The requester of a {@link Life}. It submits requests, and asks the people until each ends. */
+final class Requester {
+  /** The validity of a request, and so the longest that a vote for a record blocks others. */
+  static final Duration VALIDITY = Duration.ofMinutes(2);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(12);
+  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration ASK_AGAIN = Duration.ofSeconds(3);
+
+  private final World world;
+  private final Site site;
+  private final Calls calls;
+  private final People people;
+  private final Supplier<Ring> newest;
+  private final Random random;
+  private final Map<Errand, Octets> signatures = new LinkedHashMap<>();
+  private final List<Errand> mandates = new ArrayList<>();
+  private int documents;
+  private String lastState = "";
+  private boolean careful;
+
+  Requester(Site site, Calls calls, People people, Supplier<Ring> newest) {
+    this.world = site.world;
+    this.site = site;
+    this.calls = calls;
+    this.people = people;
+    this.newest = newest;
+    this.random = world.random("requester");
+  }
+
+  /** Returns the signatures that it has received. */
+  Map<Errand, Octets> signatures() {
+    return Collections.unmodifiableMap(signatures);
+  }
+
+  /** Returns the batches and grants that were approved. */
+  List<Errand> mandates() {
+    return List.copyOf(mandates);
+  }
+
+  /** One person counts once, so from now on people decide first with the cards that fit a lock. */
+  void beCareful() {
+    careful = true;
+  }
+
+  /** Returns what it last heard of its latest request. */
+  String lastState() {
+    return lastState;
+  }
+
+  Errand errand(Client.Order order) {
+    return known(Client.request(world, random, order, VALIDITY.toSeconds()), order.document());
+  }
+
+  Errand errand(String key, String purpose, String name, Octets content) {
+    return errand(new Client.Order(key, purpose, name, Errand.ALGORITHM, "parallel", content));
+  }
+
+  private Errand known(SignedRequest request, Octets content) {
+    site.checker.asks(request.id(), content);
+    return new Errand(request, content);
+  }
+
+  /** Returns the request for a new document. */
+  Errand document() {
+    String name = "document-" + ++documents;
+    return errand(
+        Client.KEY, Purposes.DOCUMENT, name, Octets.of(name.getBytes(StandardCharsets.US_ASCII)));
+  }
+
+  /** Returns true if the ring signs a request in time. */
+  boolean sign(Errand errand) {
+    arm(errand.key());
+    return isSigned(errand, pursue(errand));
+  }
+
+  private boolean isSigned(Errand errand, Optional<Found> end) {
+    Optional<Octets> signature = end.flatMap(Found::signature).map(released -> released.octets());
+    signature.ifPresent(
+        octets -> {
+          signatures.put(errand, octets);
+          PublicKey first = world.known().ring().key(errand.key()).orElseThrow().publicKey();
+          if (!JavaVerifier.verifies(
+              first, Errand.ALGORITHM, errand.content().toByteArray(), octets)) {
+            world.trace().broken("I4", errand.name(), "got a signature that does not verify");
+          }
+        });
+    return signature.isPresent();
+  }
+
+  /** Has a batch of two documents approved and signed. */
+  void signBatch() {
+    List<Batch.Entry> entries =
+        Stream.of(document(), document())
+            .map(
+                one ->
+                    new Batch.Entry(
+                        one.name(),
+                        Purposes.DOCUMENT,
+                        Errand.ALGORITHM.label(),
+                        one.content().length(),
+                        one.content().sha256().hex(),
+                        one.content()))
+            .toList();
+    Errand batch = errand(Client.KEY, Batch.PURPOSE, "batch", Batch.of(entries).encode());
+    if (isApproved(batch)) {
+      List<SigningRequest> uses = Mandate.of(batch.signed(), batch.content()).entries();
+      for (int slot = 0; slot < uses.size(); slot++) {
+        use(batch, uses.get(slot), entries.get(slot).content(), OptionalInt.of(slot));
+      }
+    }
+  }
+
+  /** Has a grant of two signatures approved, and asks for three. */
+  void signUnderGrant() {
+    arm(Client.KEY);
+    long now = world.now().getEpochSecond();
+    Grant terms =
+        new Grant(
+            Grant.VERSION,
+            Client.KEY,
+            Client.NAME,
+            List.of(Purposes.DOCUMENT),
+            now,
+            now + VALIDITY.toSeconds(),
+            2);
+    Errand grant = errand(Client.KEY, Grant.PURPOSE, "grant", terms.encode());
+    if (!isApproved(grant)) {
+      return;
+    }
+    int signed = 0;
+    for (int i = 0; i <= terms.count(); i++) {
+      Errand document = document();
+      SigningRequest alone = document.signed().request();
+      SigningRequest use =
+          new SigningRequest(
+              alone.v(),
+              alone.key(),
+              alone.purpose(),
+              alone.alg(),
+              alone.mode(),
+              alone.digest(),
+              alone.size(),
+              alone.name(),
+              alone.form(),
+              alone.requester(),
+              terms.notBefore(),
+              terms.notAfter(),
+              Mandate.nonce(grant.id(), i));
+      signed += use(grant, use, document.content(), OptionalInt.empty()) ? 1 : 0;
+    }
+    if (signed > terms.count()) {
+      world.trace().broken("I2", "a grant", "of " + terms.count() + " signatures gives " + signed);
+    }
+  }
+
+  private boolean isApproved(Errand mandate) {
+    arm(mandate.key());
+    return pursue(mandate).filter(found -> !found.view().over()).isPresent()
+        && mandates.add(mandate);
+  }
+
+  private boolean use(Errand mandate, SigningRequest request, Octets content, OptionalInt slot) {
+    Errand use = known(Client.signed(world, request), content);
+    return isSigned(
+        use,
+        pursue(
+            use,
+            mandate,
+            to -> new CoordinatorCommand.SubmitUse(use.signed(), content, mandate.id(), slot, to)));
+  }
+
+  void cancel(Errand errand) {
+    calls.<Reply>call(to -> new CoordinatorCommand.Cancel(errand.id(), Client.NAME, to));
+  }
+
+  /** Returns the locks of a key as the devices report them; empty if the coordinator is down. */
+  Optional<List<LocksView.Share>> locks(String key) {
+    return calls
+        .<LocksView>call(CoordinatorCommand.GetLocks::new)
+        .map(view -> view.shares().stream().filter(one -> one.key().equals(key)).toList());
+  }
+
+  /** Returns the pending orders; none if the coordinator is down. */
+  List<CustodyView.Order> orders() {
+    return calls
+        .<Reply>call(CoordinatorCommand.GetCustody::new)
+        .filter(CoordinatorCommand.Shares.class::isInstance)
+        .map(reply -> ((CoordinatorCommand.Shares) reply).view().orders())
+        .orElse(List.of());
+  }
+
+  private void arm(String key) {
+    if (newest.get().policy().custody().unlock(key).equals(Custody.Storage.ARMING)) {
+      unlock(key);
+    }
+  }
+
+  /** Does what {@code countersign unlock} does, if there is anything to unlock. */
+  void unlock(String key) {
+    List<LocksView.Share> locks = locks(key).orElse(List.of());
+    Ring ring = newest.get();
+    Custody custody = ring.policy().custody();
+    String order = "";
+    if (custody.unlock(key).equals(Custody.Storage.REQUEST)) {
+      boolean admin = key.equals(RingRecord.SWA);
+      order =
+          ReshareOrder.pending(ring, world.now()).stream()
+              .filter(one -> admin || one.name().equals(key))
+              .map(one -> one.id().hex())
+              .reduce("", (first, last) -> last);
+      if (order.isEmpty()
+          && locks.stream().allMatch(one -> one.problem().isEmpty())
+          && (!admin || custody.leaving().isEmpty())) {
+        return;
+      }
+    }
+    List<String> locked =
+        OpenShares.toUnlock(new LocksView(locks), order.isEmpty() ? List.of() : orders(), key);
+    if (!locked.isEmpty()) {
+      pursue(
+          errand(
+              key,
+              UnlockDocument.PURPOSE,
+              "unlock-" + key,
+              UnlockDocument.of(ring, key, locked, order).encode()));
+    }
+  }
+
+  private Optional<Found> pursue(Errand errand) {
+    return pursue(
+        errand, errand, to -> new CoordinatorCommand.Submit(errand.signed(), errand.content(), to));
+  }
+
+  /**
+   * Follows a request until it has ended or, as a batch or grant, is approved.
+   *
+   * @param approved the request that people decide on
+   * @return empty if that does not happen in time
+   */
+  private Optional<Found> pursue(
+      Errand errand, Errand approved, Function<ActorRef<Reply>, CoordinatorCommand> submit) {
+    Instant end = world.now().plus(PATIENCE);
+    Instant nextRound = errand.equals(approved) ? world.now() : world.now().plus(ASK_AGAIN);
+    boolean accepted = false;
+    boolean everybody = false;
+    Optional<Found> result = Optional.empty();
+    lastState = "not accepted";
+    while (result.isEmpty() && world.now().isBefore(end)) {
+      Reply reply =
+          calls
+              .<Reply>call(
+                  accepted
+                      ? to -> new CoordinatorCommand.Show(errand.id(), Client.NAME, LOOK, to)
+                      : submit)
+              .orElse(null);
+      if (reply instanceof CoordinatorCommand.NotTaken not) {
+        lastState = "not taken: " + not.why().check();
+        break;
+      } else if (reply instanceof Found found) {
+        RequestView view = found.view();
+        lastState = (view.state() + " " + view.missing() + view.reason()).strip();
+        boolean usable =
+            Mandate.isMandate(errand.signed().request())
+                && view.state().equals(RequestView.APPROVED);
+        result = Optional.of(found).filter(unused -> view.over() || usable);
+      } else if (accepted && reply instanceof CoordinatorCommand.NotFound) {
+        world.trace().broken("I6", errand.name(), "was accepted, and is not known any more");
+      } else if (!(reply instanceof CoordinatorCommand.Accepted)) {
+        calls.runFor(LOOK);
+        continue;
+      }
+      accepted = true;
+      if (result.isEmpty() && !world.now().isBefore(nextRound)) {
+        askPeople(approved, everybody);
+        everybody = true;
+        nextRound = world.now().plus(ASK_AGAIN);
+      }
+    }
+    world.trace().say(errand.name(), "is " + lastState);
+    return result;
+  }
+
+  private void askPeople(Errand errand, boolean everybody) {
+    List<People.Actor> actors = new ArrayList<>(people.actors());
+    if (careful) {
+      List<LocksView.Share> locks = locks(errand.key()).orElse(List.of());
+      actors.sort(
+          Comparator.comparingLong(
+              actor ->
+                  locks.stream().filter(one -> !one.agents().contains(actor.principal())).count()));
+    }
+    for (People.Actor actor : actors) {
+      Optional<RequestView> view = people.approve(errand, actor);
+      if (!everybody
+          && view.filter(one -> !one.state().equals(RequestView.COLLECTING)).isPresent()) {
+        return;
+      }
+    }
+  }
+}
