@@ -2,10 +2,6 @@ package io.countersign.device;
 
 import io.countersign.device.internal.core.Job;
 import io.countersign.device.internal.refusal.RefusalException;
-import io.countersign.protocol.engine.ShareFileException;
-import io.countersign.protocol.engine.ShareLabel;
-import io.countersign.protocol.engine.ShareSealing;
-import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -14,17 +10,14 @@ import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.internal.unlock.UnlockGroup;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
-import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
-import io.countersign.protocol.thresholdrsa.SecretInteger;
 import io.countersign.protocol.wire.LockState;
 import io.countersign.protocol.wire.Refusal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -32,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -43,18 +35,16 @@ import org.jspecify.annotations.Nullable;
  * The shares of a device that its agents lock. The {@link ShareVault} never holds them: each is
  * loaded for one computation and erased. {@link #settle} makes the folder follow the record.
  *
- * <p>Secrets: those of each {@link ShareLock}, and the keys derived from the passphrase. All are
- * erased when the vault disarms. Thread-safe.
+ * <p>Secrets: those of each {@link ShareLock}, and of the {@link LockedShareLoader}. All are erased
+ * when the vault disarms. Thread-safe.
  */
 final class ShareLocks {
   private final LockSetup setup;
   private final Optional<LockFolder> folder;
   private final LockGroups groups;
+  private final LockedShareLoader loader;
   private final Map<String, ShareLock> locks = new ConcurrentHashMap<>();
   private final Map<String, String> problems = new ConcurrentHashMap<>();
-
-  /** Guarded by itself. */
-  private final List<VaultKey> vaultKeys = new ArrayList<>();
 
   /** Hash of the record that the folder is known to match. */
   private volatile Octets settled = Octets.EMPTY;
@@ -63,6 +53,7 @@ final class ShareLocks {
     this.setup = setup;
     this.folder = setup.shares().folder().map(LockFolder::new);
     this.groups = new LockGroups(setup);
+    this.loader = new LockedShareLoader(setup);
     setup.vault().onDisarm(this::forget);
   }
 
@@ -70,10 +61,7 @@ final class ShareLocks {
     locks.values().forEach(ShareLock::close);
     locks.clear();
     settled = Octets.EMPTY;
-    synchronized (vaultKeys) {
-      vaultKeys.forEach(VaultKey::close);
-      vaultKeys.clear();
-    }
+    loader.forget();
   }
 
   /** Returns true if the key's shares come from here, and not from the vault. */
@@ -198,7 +186,7 @@ final class ShareLocks {
   <T> T withShare(Ring.KeySet key, Job job, Function<ShareVault.Held, T> work) {
     PublicRecord record = sharing(key, job.keyId()).orElseThrow();
     Map<String, byte[]> files = required(key.name()).filesFor(job.id().request(), job.keyId());
-    try (KeyShare share = load(key, record, files)) {
+    try (KeyShare share = loader.load(key, record, files)) {
       return work.apply(new ShareVault.Held(key.name(), record, share));
     }
   }
@@ -206,7 +194,7 @@ final class ShareLocks {
   /** Like {@link #withShare(Ring.KeySet, Job, Function)}, for dealing under an order. */
   <T> T withShare(ReshareOrder order, Function<KeyShare, T> work) {
     try (KeyShare share =
-        load(order.key(), order.source(), required(order.name()).filesFor(order))) {
+        loader.load(order.key(), order.source(), required(order.name()).filesFor(order))) {
       return work.apply(share);
     }
   }
@@ -217,7 +205,8 @@ final class ShareLocks {
    * @throws RefusalException if it is neither
    */
   <T> T withOpenShare(Ring.KeySet key, PublicRecord record, Function<KeyShare, T> work) {
-    try (KeyShare share = load(key, record, required(key.name()).filesIfOpen(record.keyId()))) {
+    try (KeyShare share =
+        loader.load(key, record, required(key.name()).filesIfOpen(record.keyId()))) {
       return work.apply(share);
     }
   }
@@ -240,39 +229,6 @@ final class ShareLocks {
                     "%s has not locked its share of key %s: %s"
                         .formatted(
                             setup.device(), key, problems.getOrDefault(key, "try again shortly"))));
-  }
-
-  private KeyShare load(Ring.KeySet key, PublicRecord record, Map<String, byte[]> files) {
-    String serial = setup.identity().publicKey().serial();
-    List<SecretInteger> rows = new ArrayList<>();
-    try {
-      Map<Integer, byte[]> byRow = new TreeMap<>();
-      files.values().forEach(file -> byRow.put(ShareSealing.labelOf(file).row(), file));
-      for (byte[] file : byRow.values()) {
-        rows.add(unseal(file, ShareVault.label(record, serial, rows.size())));
-      }
-      return KeyShare.of(record, key.indexOf(setup.device()).orElseThrow(), rows);
-    } catch (RuntimeException failed) {
-      rows.forEach(SecretInteger::close);
-      throw failed instanceof ShareFileException
-          ? new CheckFailed("share", String.valueOf(failed.getMessage()))
-          : failed;
-    }
-  }
-
-  private SecretInteger unseal(byte[] file, ShareLabel label) {
-    synchronized (vaultKeys) {
-      for (VaultKey known : vaultKeys) {
-        try {
-          return known.open(file, label);
-        } catch (ShareFileException.NotReadable ofAnotherVault) {
-          // Try the next key.
-        }
-      }
-      VaultKey key = setup.shares().vaultKey(file);
-      vaultKeys.add(key);
-      return key.open(file, label);
-    }
   }
 
   /**

@@ -28,17 +28,11 @@ import io.countersign.device.internal.core.Input;
 import io.countersign.device.internal.core.Step;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.text.Causes;
-import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
-import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
-import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.HeadSpeaker;
@@ -53,7 +47,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The actor of a signing device. It feeds inputs to the {@link DeviceCore} and carries out each
@@ -106,7 +99,7 @@ public final class SigningDevice {
     ActorRef<CoreMessage> self = context.getSelf();
     LockSetup lockSetup = LockSetup.of(setup, () -> self.tell(new SharesReloaded(null)));
     this.locks = new ShareLocks(lockSetup);
-    this.inventory = inventory(locks, setup.shares(), setup.log());
+    this.inventory = new DeviceInventory(locks, setup.shares(), setup.log());
     this.compute =
         context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMPUTE_DISPATCHER));
     this.unlocking = new UnlockHandler(lockSetup, locks, compute, setup.limits().approvals());
@@ -459,56 +452,5 @@ public final class SigningDevice {
 
   private Instant now() {
     return setup.clock().instant();
-  }
-
-  /** Returns a view of the shares that tells the core only which ones exist. */
-  private static ShareInventory inventory(ShareLocks locks, ShareSource shares, DeviceLog log) {
-    return new ShareInventory() {
-      @Override
-      public Optional<String> restoreId() {
-        return log.restoration().map(Restoration::id);
-      }
-
-      @Override
-      public boolean isUsable(KeyId keyId) {
-        return locks.isUsable(keyId);
-      }
-
-      @Override
-      public void admit(
-          Ring ring, SignedRequest request, SignedRequest approved, @Nullable Octets content) {
-        locks.admit(ring, request, approved, content);
-      }
-
-      @Override
-      public boolean lacks(String key, KeyId id) {
-        return shares.folder().filter(at -> VaultShares.lacks(at, locks, key, id)).isPresent();
-      }
-
-      @Override
-      public void keep(Octets automaticRecord) {
-        shares.folder().ifPresent(at -> VaultShares.keep(at, automaticRecord));
-      }
-
-      @Override
-      public void keep(long sequence, Octets record) {
-        shares.folder().ifPresent(at -> new VotedRecords(at).keep(sequence, record));
-      }
-
-      @Override
-      public boolean hasKept(long sequence, Octets digest) {
-        return shares.folder().filter(at -> new VotedRecords(at).has(sequence, digest)).isPresent();
-      }
-
-      @Override
-      public Optional<Keepers> lock(String key) {
-        return locks.keepers(key);
-      }
-
-      @Override
-      public boolean isStored(String key, PublicRecord record) {
-        return shares.has(key, record);
-      }
-    };
   }
 }

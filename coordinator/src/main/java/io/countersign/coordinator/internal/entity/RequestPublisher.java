@@ -78,7 +78,7 @@ final class RequestPublisher {
     } else if (progress
         .copies()
         .isEmpty()) { // Until machines have answered, people may not be needed.
-      announcer.wants(stored.resolved().request(), quorumView.wantedPeople());
+      announcer.wants(stored.resolved().request(), quorumView.awaited().wantedPeople());
     }
     if (shown.isEmpty() || !shown.get().equals(view)) {
       if (view.over() && shown.filter(v -> !v.over()).isPresent()) {

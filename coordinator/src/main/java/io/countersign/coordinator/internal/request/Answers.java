@@ -105,7 +105,7 @@ final class Answers {
         .flatMap(name -> step.ring().agent(name, device).stream())
         .filter(
             agent ->
-                !QuorumView.of(step).decidesManually(agent)
+                !QuorumView.of(step).awaited().decidesManually(agent)
                     && !step.health().nodeLost(agent.node()))
         .toList();
   }

@@ -65,7 +65,7 @@ public final class ApprovalCollector {
                   step.resolved().spread(),
                   step.limits().scheduling().near(),
                   step.progress().asks().keySet())
-              .filter(names -> !QuorumView.of(step).isAnyAPerson(names));
+              .filter(names -> !QuorumView.of(step).awaited().isAnyAPerson(names));
       due.removeIf(agent -> few.filter(names -> !names.contains(agent.name())).isPresent());
     }
     if (!due.isEmpty() && !isSlow(step)) {
@@ -160,7 +160,7 @@ public final class ApprovalCollector {
     List<Ring.Agent> missed = new ArrayList<>();
     for (KeyRecord.Device device : step.resolved().key().record().devices()) {
       if (!quorumView.isExcluded(device.index()) && !quorumView.isComplete(device.name())) {
-        missed.addAll(quorumView.automatedAgents(device.name()));
+        missed.addAll(quorumView.awaited().automatedAgents(device.name()));
       }
     }
     return missed;

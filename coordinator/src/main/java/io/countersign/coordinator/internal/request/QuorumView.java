@@ -117,6 +117,11 @@ public final class QuorumView {
     return known;
   }
 
+  /** Returns the approvers that this request still waits for. */
+  public AwaitedApprovers awaited() {
+    return new AwaitedApprovers(this, stored, progress, context);
+  }
+
   /** Returns the view of this request's access to locked shares. */
   public UnlockView unlocking() {
     UnlockView known = unlocking;
@@ -377,66 +382,9 @@ public final class QuorumView {
     return askable;
   }
 
-  /**
-   * Returns the askable agents whose nodes should be sent the request. It omits those who decide
-   * manually, those who withdrew (their node would approve again), and those whose node is down.
-   * The last are asked when it returns, which saves thousands of requests from retrying in vain.
-   */
-  List<Ring.Agent> automatedAgents(String device) {
-    if (stored.isUse()) {
-      return List.of();
-    }
-    List<Ring.Agent> asked = askable(device);
-    asked.removeIf(
-        a ->
-            decidesManually(a)
-                || stored.withdrawn().containsKey(a.name())
-                || context.health().nodeLost(a.node()));
-    return asked;
-  }
-
-  boolean decidesManually(Ring.Agent agent) {
-    return isPerson(agent.name()) || context.health().decidesManually(agent.name(), agent.node());
-  }
-
   /** Returns true for an approver whose card is on no node. */
   boolean isPerson(String agent) {
     return ring.policy().kind(agent) == AgentKind.PERSON;
-  }
-
-  /** Returns true if the agent decides manually, or their machine left this request to them. */
-  private boolean needsPerson(Ring.Agent agent) {
-    TransientState.Ask ask = progress.asks().get(agent.name());
-    return decidesManually(agent) || (ask != null && ask.deferred());
-  }
-
-  /**
-   * Returns all people, roles, delegates and holders whose approval would help now; none if enough
-   * devices have their quorum.
-   */
-  public Set<String> wantedPeople() {
-    Set<String> people = new TreeSet<>();
-    if (stored.isOpen() && !stored.isUse() && !planner().approvalsComplete()) {
-      for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
-        if (!isExcluded(device.index()) && !isComplete(device.name())) {
-          for (String agent : unlocking().access(device.name()).wanted()) {
-            if (isPerson(agent)) {
-              people.add(agent);
-              Optional.ofNullable(approvals(device.name()).get(agent))
-                  .flatMap(this::acting)
-                  .ifPresent(acting -> people.addAll(acting.names()));
-            }
-          }
-          for (Ring.Agent agent : askable(device.name())) {
-            if (needsPerson(agent) && !isBlocked(agent.name(), device.name())) {
-              people.add(agent.name());
-              standInsFor(agent.name(), device.name()).forEach(way -> people.addAll(way.people()));
-            }
-          }
-        }
-      }
-    }
-    return people;
   }
 
   /** Returns the wall-clock time at which the next short-lived approval stops counting. */
@@ -461,19 +409,6 @@ public final class QuorumView {
       }
     }
     return false;
-  }
-
-  /** Returns true if any of the agents decides manually, and so may take days. */
-  boolean isAnyAPerson(Set<String> agents) {
-    return agents.stream().flatMap(a -> ring.agent(a).stream()).anyMatch(this::needsPerson);
-  }
-
-  /**
-   * Returns the names of the people whose manual approval is awaited, at the devices closest to
-   * their quorum.
-   */
-  List<String> waitsFor() {
-    return planner().wanted().stream().filter(agent -> isAnyAPerson(Set.of(agent))).toList();
   }
 
   /** Returns true if the device failed recently and is in backoff. */

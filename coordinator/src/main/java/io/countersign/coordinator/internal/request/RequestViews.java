@@ -74,7 +74,7 @@ public final class RequestViews {
 
   private static String missing(QuorumView quorumView) {
     String missing = quorumView.planner().missing();
-    List<String> people = quorumView.waitsFor();
+    List<String> people = quorumView.awaited().waitsFor();
     List<String> parts = new ArrayList<>(List.of(missing));
     if (!people.isEmpty()) {
       parts.add("waits for " + String.join(", ", people));

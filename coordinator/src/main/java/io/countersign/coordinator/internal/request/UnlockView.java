@@ -77,7 +77,7 @@ public final class UnlockView {
     List<String> hints = new ArrayList<>();
     for (String device : view.devices()) {
       access(device).wanted().stream()
-          .filter(agent -> ring.agent(agent).filter(view::decidesManually).isPresent())
+          .filter(agent -> ring.agent(agent).filter(view.awaited()::decidesManually).isPresent())
           .forEach(agent -> again.computeIfAbsent(agent, same -> new ArrayList<>()).add(device));
       progress
           .answers()

@@ -7,8 +7,8 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A wall clock that ignores a forward jump until the jump has lasted for {@link #CONFIRM_AFTER}, so that
- * a briefly wrong date does not expire accepted requests (I6). The time at startup is trusted,
+ * A wall clock that ignores a forward jump until the jump has lasted for {@link #CONFIRM_AFTER}, so
+ * that a briefly wrong date does not expire accepted requests (I6). The time at startup is trusted,
  * because the machine may have been off for any length of time. Thread-safe.
  */
 public final class JumpGuardedClock implements InstantSource {

@@ -419,7 +419,7 @@ class PeopleTest {
   }
 
   private Set<String> wanted() {
-    return bench.last.quorumView().wantedPeople();
+    return bench.last.quorumView().awaited().wantedPeople();
   }
 
   private List<String> preparedWith() {

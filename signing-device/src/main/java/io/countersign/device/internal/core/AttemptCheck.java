@@ -194,7 +194,8 @@ final class AttemptCheck {
                             + ", cannot be used: see the device's log and status"));
     sessions.requireActive(key, attempt.plan().signers());
     SessionHeader header =
-        sessions.header(key, asked, request, attempt.plan(), attempt.basis().evidence().grantSlot());
+        sessions.header(
+            key, asked, request, attempt.plan(), attempt.basis().evidence().grantSlot());
     if (!header.hash().equals(attempt.header())) {
       throw new RefusalException(
           Code.ATTEMPT_USED,

@@ -14,8 +14,8 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
- * Judges the {@link VoteEvidence} of a vote again before a share is used. A vote does not preserve a
- * right that a later configuration record took away (I3), and does not extend an approval (I2).
+ * Judges the {@link VoteEvidence} of a vote again before a share is used. A vote does not preserve
+ * a right that a later configuration record took away (I3), and does not extend an approval (I2).
  */
 final class VoteEvidenceCheck {
   private final Ring ring;

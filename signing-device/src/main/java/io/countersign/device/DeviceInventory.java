@@ -1,0 +1,62 @@
+package io.countersign.device;
+
+import io.countersign.device.internal.check.ShareInventory;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.log.Restoration;
+import io.countersign.protocol.thresholdrsa.KeyId;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The view of a device's shares that tells its core only which ones exist. */
+record DeviceInventory(ShareLocks locks, ShareSource shares, DeviceLog log)
+    implements ShareInventory {
+  @Override
+  public Optional<String> restoreId() {
+    return log.restoration().map(Restoration::id);
+  }
+
+  @Override
+  public boolean isUsable(KeyId keyId) {
+    return locks.isUsable(keyId);
+  }
+
+  @Override
+  public void admit(
+      Ring ring, SignedRequest request, SignedRequest approved, @Nullable Octets content) {
+    locks.admit(ring, request, approved, content);
+  }
+
+  @Override
+  public boolean lacks(String key, KeyId id) {
+    return shares.folder().filter(at -> VaultShares.lacks(at, locks, key, id)).isPresent();
+  }
+
+  @Override
+  public void keep(Octets automaticRecord) {
+    shares.folder().ifPresent(at -> VaultShares.keep(at, automaticRecord));
+  }
+
+  @Override
+  public void keep(long sequence, Octets record) {
+    shares.folder().ifPresent(at -> new VotedRecords(at).keep(sequence, record));
+  }
+
+  @Override
+  public boolean hasKept(long sequence, Octets digest) {
+    return shares.folder().filter(at -> new VotedRecords(at).has(sequence, digest)).isPresent();
+  }
+
+  @Override
+  public Optional<Keepers> lock(String key) {
+    return locks.keepers(key);
+  }
+
+  @Override
+  public boolean isStored(String key, PublicRecord record) {
+    return shares.has(key, record);
+  }
+}
