@@ -1,10 +1,10 @@
 package io.countersign.deploy.fuzz;
 
 import io.countersign.admin.internal.backup.BackupParts;
+import io.countersign.admin.internal.card.ConsentParts;
 import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
 import io.countersign.deploy.ceremony.TranscriptFile;
-import io.countersign.deploy.cli.internal.card.ConsentParts;
 import io.countersign.deploy.cli.internal.member.MemberParts;
 import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.HeldFiles;

@@ -41,6 +41,9 @@ public final class Approver implements AutoCloseable {
   private static final int ID_OCTETS = 32;
   private static final int NOT_FOUND = 404;
 
+  /** Each answer costs a card two signatures. */
+  private static final int MOST_ANSWERS = 25;
+
   private final Ring ring;
   private final ApproverCard card;
   private final Inbox inbox;
@@ -139,8 +142,18 @@ public final class Approver implements AutoCloseable {
     return card.name();
   }
 
-  public Answer rehearse(Question question) {
-    return hand.rehearse(question);
+  /** Answers the rehearsals that wait for the card, and returns their number. */
+  public int answerRehearsals() throws InterruptedException {
+    List<Question> questions = inbox().rehearsals().stream().limit(MOST_ANSWERS).toList();
+    for (Question question : questions) {
+      Answer answer = hand.rehearse(question);
+      inbox().rehearsed(answer);
+      if (!answer.state().equals(Answer.PROVED)) {
+        throw new AdminException(
+            Reason.REMOTE, "the card failed: " + answer.detail() + "; tell your administrator");
+      }
+    }
+    return questions.size();
   }
 
   public ApproverCard card() {

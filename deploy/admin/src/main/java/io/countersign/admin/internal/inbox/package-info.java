@@ -1,4 +1,7 @@
-/** An approver's requests and decisions. */
+/**
+ * An approver's requests, decisions and delegations. {@link Approver} holds the card, {@link
+ * PreparedApproval} verifies and approves, and {@link Dissents} refuses and withdraws.
+ */
 @NullMarked
 package io.countersign.admin.internal.inbox;
 

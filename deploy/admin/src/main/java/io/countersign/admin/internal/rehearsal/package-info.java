@@ -1,4 +1,7 @@
-/** Rehearsals, which show that devices and approvers could sign. */
+/**
+ * Rehearsals: {@link Rehearsal} asks and verifies, {@link Finding} is one result, and {@link Round}
+ * keeps the challenge for people between runs.
+ */
 @NullMarked
 package io.countersign.admin.internal.rehearsal;
 

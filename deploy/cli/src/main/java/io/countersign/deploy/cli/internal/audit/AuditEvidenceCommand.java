@@ -1,22 +1,16 @@
 package io.countersign.deploy.cli.internal.audit;
 
-import io.countersign.admin.AdminException;
-import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.audit.ArchivedEvidence;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.RequestIds;
-import io.countersign.coordinator.ArchivedRequest;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.offline.EvidenceCheck;
-import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -73,21 +67,14 @@ final class AuditEvidenceCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     String prefix = RequestIds.digits(request);
     Ring ring = record.ring(options);
-    RecordFolder records = RecordFolder.beside(record.file(options));
-    records.obey(ring);
-    String id =
-        RequestIds.unique(prefix, ArchivedRequest.ids(archive, prefix))
-            .orElseThrow(this::notInArchive);
-    EvidenceFile evidence =
-        ArchivedRequest.evidence(archive, Octets.ofHex(id), ring, records)
-            .orElseThrow(this::notInArchive);
+    ArchivedEvidence extracted = ArchivedEvidence.find(archive, prefix, ring, record.file(options));
     OutputFile target =
         OutputFile.of(
-            output.isEmpty() ? OutputFile.derived(id + ".evidence") : output,
+            output.isEmpty() ? OutputFile.derived(extracted.id() + ".evidence") : output,
             OutputFile.Existing.forced(force),
             CommandInputs.of(options, archive, record.file(options)));
-    target.writePrivately(Octets.of(evidence.octets()));
-    Optional<EvidenceReport> report = checked(evidence, ring);
+    target.writePrivately(Octets.of(extracted.evidence().octets()));
+    Optional<EvidenceReport> report = extracted.check(ring, Console::say);
     report.map(EvidenceText::lines).orElse(List.of()).forEach(Console::say);
     if (target.isStandardOutput()) {
       return ExitCode.DONE.code();
@@ -103,25 +90,5 @@ final class AuditEvidenceCommand implements Callable<Integer> {
       Console.print(target.toString());
     }
     return ExitCode.DONE.code();
-  }
-
-  /** Checks the evidence. A failure is only a warning, because an auditor needs that file too. */
-  private static Optional<EvidenceReport> checked(EvidenceFile evidence, Ring ring) {
-    try {
-      return Optional.of(
-          EvidenceFiles.checked(() -> EvidenceCheck.report(evidence, ring.genesis())));
-    } catch (AdminException failed) {
-      Console.say(
-          "the evidence was written, but does not verify: "
-              + failed.getMessage()
-              + ". Keep the archive, and compare it with the coordinator's log");
-      return Optional.empty();
-    }
-  }
-
-  private CommandFailure notInArchive() {
-    return new CommandFailure(
-        ExitCode.LOCAL,
-        archive + " has no signature for that request: check the id, or try another archive");
   }
 }

@@ -1,14 +1,10 @@
 package io.countersign.deploy.cli.internal.audit;
 
-import io.countersign.deploy.audit.LogAudit;
+import io.countersign.admin.internal.audit.LogReport;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.log.LogArchive;
-import io.countersign.protocol.log.LogHead;
-import io.countersign.protocol.log.LogVerification;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -63,34 +59,28 @@ final class AuditVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Ring ring = record.ring(options);
-    LogAudit audit = new LogAudit(ring);
-    LogAudit.Finding finding =
-        audit.audit(folder, node.isEmpty() ? Optional.empty() : Optional.of(node), witnesses);
-    ExitCode exit = finding.isSound() ? ExitCode.DONE : ExitCode.INTEGRITY;
-    boolean formerKey =
-        ring.party(finding.node())
-            .filter(party -> !party.serial().equals(finding.serial()))
-            .isPresent();
-    Optional<LogHead> archived =
-        finding.result() instanceof LogVerification.Sound
-            ? LogArchive.end(finding.folder().path())
-            : Optional.empty();
+    LogReport report =
+        LogReport.of(
+            record.ring(options),
+            folder,
+            node.isEmpty() ? Optional.empty() : Optional.of(node),
+            witnesses);
     if (options.json()) {
-      Map<String, Object> result = new LinkedHashMap<>(AuditText.json(finding, exit));
-      result.put("formerKey", formerKey);
-      archived.ifPresent(end -> result.put("archivedUpTo", AuditText.json(end)));
-      Console.json(result);
+      Console.json(json(report));
     } else {
-      AuditText.lines(finding).forEach(Console::print);
-      archived.map(AuditText::archived).ifPresent(Console::print);
-      if (formerKey) {
-        Console.print(
-            "This is not the current log of "
-                + finding.node()
-                + ": a record has replaced the key that sealed it.");
-      }
+      report.lines().forEach(Console::print);
     }
-    return exit.code();
+    return exit(report);
+  }
+
+  static Map<String, Object> json(LogReport report) {
+    Map<String, Object> result = new LinkedHashMap<>();
+    result.put("exit", exit(report));
+    result.putAll(report.json());
+    return result;
+  }
+
+  private static int exit(LogReport report) {
+    return (report.finding().isSound() ? ExitCode.DONE : ExitCode.INTEGRITY).code();
   }
 }

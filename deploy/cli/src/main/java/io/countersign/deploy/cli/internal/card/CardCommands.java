@@ -1,9 +1,10 @@
 package io.countersign.deploy.cli.internal.card;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.card.CardReport;
+import io.countersign.admin.internal.card.Enrolments;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.agent.ApproverCard;
-import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.PublicCard;
@@ -18,19 +19,13 @@ import io.countersign.deploy.cli.internal.options.PinPrompt;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
-import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.HeldLocation;
-import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.PublicKey;
-import java.security.cert.CertificateException;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -112,8 +107,6 @@ public final class CardCommands {
     }
   }
 
-  private final Clock clock = Clock.systemUTC();
-
   @Command(
       name = "new",
       description = {
@@ -161,11 +154,9 @@ public final class CardCommands {
         node.isEmpty()
             ? named
             : HeldLocation.invited(named.file().orElseThrow(), held.invitation(ring, node, name));
-    EnrolmentFile request;
-    try (ApproverCard card =
-        options.card.withPinOfNewCard(options.nonInteractive, pin -> location.create(name, pin))) {
-      request = enrolment(location, card, List.of());
-    }
+    EnrolmentFile request =
+        options.card.withPinOfNewCard(
+            options.nonInteractive, pin -> Enrolments.ofNewCard(location, name, pin));
     try {
       // Checked again now that the card exists, because the output may be the card's own file.
       return write(request, output.of(name, options, List.of()), options);
@@ -201,16 +192,12 @@ public final class CardCommands {
     PublicCard shown = publicData(options);
     List<Path> inputs = chainFile.isEmpty() ? List.of() : List.of(Path.of(chainFile));
     OutputFile file = output.of(shown.name(), options, inputs);
-    List<byte[]> given = inputs.isEmpty() ? List.of() : chain(inputs.get(0), shown.userKey());
+    List<byte[]> given =
+        inputs.isEmpty() ? List.of() : Enrolments.chain(inputs.get(0), shown.userKey());
     EnrolmentFile request =
         options.card.withPin(
             options.nonInteractive,
-            pin -> {
-              List<byte[]> chain = given.isEmpty() ? location.chain(shown.name(), pin) : given;
-              try (ApproverCard card = location.open(options.card.agent(), pin)) {
-                return enrolment(location, card, chain);
-              }
-            });
+            pin -> Enrolments.ofCard(location, shown, options.card.agent(), pin, given));
     return write(request, file, options);
   }
 
@@ -286,15 +273,6 @@ public final class CardCommands {
     return ExitCode.DONE.code();
   }
 
-  private EnrolmentFile enrolment(CardLocation location, ApproverCard card, List<byte[]> chain) {
-    if (location instanceof HeldLocation held) {
-      HeldAt first = held.nodes().get(0);
-      return EnrolmentFile.signedBy(
-          card, chain, clock.instant(), own -> own.held(first.node(), first.address()));
-    }
-    return EnrolmentFile.signedBy(card, chain, clock.instant());
-  }
-
   private static PublicCard publicData(Options options) {
     return options
         .card
@@ -306,20 +284,6 @@ public final class CardCommands {
                 return PublicCard.of(card);
               }
             });
-  }
-
-  private static List<byte[]> chain(Path file, PublicKey key) throws IOException {
-    List<byte[]> chain = CertificateReader.read(file).stream().map(Octets::toByteArray).toList();
-    try {
-      PublicKey certified = Certificates.parse(chain.get(0)).getPublicKey();
-      if (!Arrays.equals(certified.getEncoded(), key.getEncoded())) {
-        throw new CardException(
-            file + " does not start with the certificate of this card's signature key");
-      }
-      return chain;
-    } catch (CertificateException e) {
-      throw new IOException(file + " is not a certificate", e);
-    }
   }
 
   private static int write(EnrolmentFile request, OutputFile file, Options options)

@@ -1,16 +1,12 @@
 package io.countersign.deploy.cli.internal.card;
 
+import io.countersign.admin.internal.card.HeldCopies;
 import io.countersign.agent.ApproverCard;
-import io.countersign.agent.internal.held.HeldAnswer;
-import io.countersign.agent.internal.held.HeldCard;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.inbox.ApproverOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.HeldLocation;
-import io.countersign.deploy.client.internal.HeldState;
-import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import java.util.List;
 import java.util.Map;
@@ -48,17 +44,7 @@ final class CopyCommand implements Callable<Integer> {
     }
     try (ApproverCard card = options.cardOptions().unlock(options.ringOptions())) {
       Ring ring = options.currentRing(card);
-      HeldAt target =
-          HeldState.nodesOf(ring, card.name()).stream()
-              .filter(at -> at.node().equals(node))
-              .findFirst()
-              .orElseThrow(() -> notAllowed(ring, card.name()));
-      boolean has = location.nodes().stream().anyMatch(at -> at.node().equals(node));
-      location.learn(target);
-      if (!has || HeldState.of(target, card.serial()).is(HeldAnswer.UNKNOWN)) {
-        ((HeldCard) card).copyTo(node);
-      }
-      List<String> nodes = location.nodes().stream().map(HeldAt::node).toList();
+      List<String> nodes = HeldCopies.add(ring, location, card, node);
       if (options.json()) {
         Console.json(Map.of("name", card.name(), "nodes", nodes));
       } else {
@@ -67,12 +53,5 @@ final class CopyCommand implements Callable<Integer> {
       }
     }
     return ExitCode.DONE.code();
-  }
-
-  private CommandFailure notAllowed(Ring ring, String name) {
-    return new CommandFailure(
-        ExitCode.REFUSED,
-        "record %s does not let %s hold the key of %s: have an administrator run 'countersign admin allow-copy %s --to %s'"
-            .formatted(ring.sequence(), Name.printable(node), name, name, Name.printable(node)));
   }
 }

@@ -1,16 +1,14 @@
 package io.countersign.deploy.cli.internal.card;
 
+import io.countersign.admin.internal.card.HeldCopies;
 import io.countersign.admin.internal.host.HeldKeyNodes;
 import io.countersign.admin.internal.host.RingHome;
-import io.countersign.agent.internal.held.HeldAnswer;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.client.internal.HeldAt;
-import io.countersign.deploy.client.internal.HeldState;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
@@ -65,22 +63,10 @@ final class DestroyCommand implements Callable<Integer> {
       }
     }
     Ring ring = here.get(0).ring();
-    if (destroyed.isEmpty() && ring.policy().delegations().nodesOf(name).isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "no node holds a key of " + name + ": see 'countersign admin members'");
-    }
     List<String> left =
-        HeldState.nodesOf(ring, name).stream()
-            .filter(at -> here.stream().noneMatch(node -> node.name().equals(at.node())))
-            .filter(at -> !isGone(HeldState.of(at, ring.agent(name).orElseThrow().serial())))
-            .map(HeldAt::node)
-            .toList();
+        HeldCopies.left(ring, name, here.stream().map(HeldKeyNodes.Node::name).toList(), destroyed);
     report(destroyed, left);
     return (left.isEmpty() ? ExitCode.DONE : ExitCode.REMOTE).code();
-  }
-
-  private static boolean isGone(HeldState copy) {
-    return copy.is(HeldAnswer.DESTROYED) || copy.is(HeldAnswer.UNKNOWN);
   }
 
   private void report(List<String> destroyed, List<String> left) {

@@ -1,7 +1,4 @@
-/**
- * {@code countersign card}: {@link io.countersign.deploy.cli.internal.card.CardCommands} has the
- * commands, and {@code CardReport} is what they print. None of them needs a ring.
- */
+/** {@code countersign card}: the commands for a person's own card. */
 @NullMarked
 package io.countersign.deploy.cli.internal.card;
 

@@ -1,15 +1,11 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.internal.inbox.Approver;
-import io.countersign.coordinator.internal.delegation.DelegationView;
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.internal.inbox.NewDelegation;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.EndConverter;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,57 +80,16 @@ public final class DelegateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (count.filter(most -> most < 1).isPresent()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "--count must be at least 1; leave it out for no limit");
-    }
+    NewDelegation delegation = new NewDelegation(name, to, need, until, keys, count, plain);
     try (Approver person = options.open()) {
-      if (name.filter(typed -> !typed.equals(person.name())).isPresent()) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
-            "this is the card of %s, and only '%s' can delegate their own right: a delegate cannot pass it on"
-                .formatted(person.name(), Name.printable(name.get())));
-      }
-      DelegationCertificate terms = draft(person);
-      confirmation.require(List.of(consequence(terms)), options.isNonInteractive());
-      // Said first, because a failed command may still have installed the delegation.
-      Console.say("to end it early: countersign card revoke-delegation " + terms.id());
-      DelegationView view = person.delegating().issue(terms);
+      NewDelegation.Result issued =
+          delegation.issue(person, confirmation.listener(options.isNonInteractive()));
       if (options.json()) {
-        Console.json(view);
+        Console.json(issued.view());
       } else {
-        Console.print("delegation " + terms.id());
+        Console.print("delegation " + issued.id());
       }
     }
     return ExitCode.DONE.code();
-  }
-
-  private DelegationCertificate draft(Approver person) throws InterruptedException {
-    try {
-      return person
-          .delegating()
-          .draft(plain, stripped(to), need, until, stripped(keys), count.orElse(0));
-    } catch (EvidenceException e) {
-      throw new CommandFailure(
-          e.check().startsWith("delegation:") ? ExitCode.REFUSED : ExitCode.LOCAL,
-          "nothing is signed: " + e.getMessage());
-    }
-  }
-
-  private static List<String> stripped(List<String> names) {
-    return names.stream().map(String::strip).toList();
-  }
-
-  private static String consequence(DelegationCertificate terms) {
-    return "%s%s can approve and refuse for %s until %s, for %s%s"
-        .formatted(
-            terms.names().size() > 1 ? "any " + terms.need() + " of " : "",
-            String.join(", ", terms.names()),
-            terms.principal(),
-            Instant.ofEpochSecond(terms.until()),
-            terms.keys().isEmpty()
-                ? "all keys except the admin key"
-                : "key " + String.join(", ", terms.keys()),
-            terms.count() == 0 ? "" : "; approved requests: at most " + terms.count());
   }
 }

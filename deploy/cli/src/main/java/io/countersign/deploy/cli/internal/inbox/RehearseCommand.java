@@ -1,17 +1,13 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.internal.inbox.Approver;
-import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.rehearsal.Finding;
+import io.countersign.admin.internal.rehearsal.Rehearsal;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
-import io.countersign.deploy.cli.internal.rehearsal.Finding;
-import io.countersign.deploy.cli.internal.rehearsal.Rehearsal;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.rehearsal.Answer;
-import io.countersign.protocol.internal.rehearsal.Question;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,9 +34,6 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 public final class RehearseCommand implements Callable<Integer> {
-  /** Each answer costs a card two signatures. */
-  private static final int MOST_ANSWERS = 25;
-
   @Mixin private ApproverOptions options = new ApproverOptions();
 
   @Option(
@@ -63,16 +57,8 @@ public final class RehearseCommand implements Callable<Integer> {
 
   private ExitCode ask() throws IOException, InterruptedException {
     try (Session session = options.requester()) {
-      RecordSync.refresh(session);
-      List<Ring.KeySet> keys =
-          key.isEmpty()
-              ? session.ring().keys().stream().filter(one -> !one.deleted()).toList()
-              : List.of(session.key(key));
-      if (keys.get(0).deleted()) {
-        throw new CommandFailure(ExitCode.LOCAL, "key " + key + " is deleted: name another");
-      }
-      List<Finding> findings = new Rehearsal(session, keys).run(wait);
-      ExitCode exit = Finding.exit(findings);
+      List<Finding> findings = Rehearsal.of(session, key).run(wait);
+      ExitCode exit = exit(findings);
       if (options.json()) {
         Console.json(Map.of("exit", exit.code(), "findings", findings));
       } else {
@@ -89,20 +75,29 @@ public final class RehearseCommand implements Callable<Integer> {
     }
   }
 
+  /** Returns the exit code of the worst finding. */
+  private static ExitCode exit(List<Finding> findings) {
+    return Stream.of(ExitCode.INTEGRITY, ExitCode.REMOTE, ExitCode.PENDING)
+        .filter(code -> findings.stream().anyMatch(finding -> exit(finding) == code))
+        .findFirst()
+        .orElse(ExitCode.DONE);
+  }
+
+  private static ExitCode exit(Finding finding) {
+    return switch (finding.state()) {
+      case Answer.PROVED, Answer.LOCKED -> ExitCode.DONE;
+      case Answer.PENDING -> ExitCode.PENDING;
+      case Finding.WRONG -> ExitCode.INTEGRITY;
+      default -> ExitCode.REMOTE;
+    };
+  }
+
   private ExitCode answer() throws InterruptedException {
     try (Approver person = options.open()) {
-      List<Question> questions = person.inbox().rehearsals().stream().limit(MOST_ANSWERS).toList();
-      for (Question question : questions) {
-        Answer answer = person.rehearse(question);
-        person.inbox().rehearsed(answer);
-        if (!answer.state().equals(Answer.PROVED)) {
-          throw new CommandFailure(
-              ExitCode.REMOTE, "the card failed: " + answer.detail() + "; tell your administrator");
-        }
-      }
+      int answered = person.answerRehearsals();
       if (options.json()) {
-        Console.json(Map.of("agent", person.name(), "answered", questions.size()));
-      } else if (questions.isEmpty()) {
+        Console.json(Map.of("agent", person.name(), "answered", answered));
+      } else if (answered == 0) {
         Console.say("no rehearsal is waiting for " + person.name());
       } else {
         Console.say("the card of " + person.name() + " has answered; it approved nothing");

@@ -1,16 +1,9 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.internal.inbox.Approver;
-import io.countersign.admin.internal.session.DelegationIds;
-import io.countersign.agent.ApproverCard;
-import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.admin.internal.inbox.DelegationRevoker;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.client.internal.NodeRevocation;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
-import java.time.Instant;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,51 +26,18 @@ public final class RevokeDelegationCommand implements Callable<Integer> {
   @Parameters(paramLabel = "ID", description = "The delegation's id, or a unique prefix of it.")
   private String id = "";
 
-  private NodeRevocation atNodes = NodeRevocation.NONE;
-
   @Override
   public Integer call() throws InterruptedException {
-    try (Approver person = options.openAfter(this::revokeByFullId)) {
-      revokeByFullId(person.ring(), person.card());
-      DelegationCertificate terms =
-          atNodes.destroyed().isPresent() ? atNodes.destroyed().get() : revokeListed(person);
-      DelegationView view = person.delegating().revoke(terms);
-      atNodes.requireComplete();
+    DelegationRevoker revoker = new DelegationRevoker(id, Console::say);
+    try (Approver person = options.openAfter(revoker::revokeByFullId)) {
+      DelegationRevoker.Result revoked = revoker.revoke(person);
       if (options.json()) {
-        Console.json(view);
+        Console.json(revoked.view());
       } else {
-        Console.print("the delegation to " + String.join(", ", terms.names()) + " is revoked");
+        Console.print(
+            "the delegation to " + String.join(", ", revoked.terms().names()) + " is revoked");
       }
     }
     return ExitCode.DONE.code();
-  }
-
-  /** A full id needs no listing, so the coordinator cannot keep the revocation from the nodes. */
-  private void revokeByFullId(Ring ring, ApproverCard card) throws InterruptedException {
-    String full = id.strip().toLowerCase(Locale.ROOT);
-    if (full.matches("[0-9a-f]{64}") && atNodes.destroyed().isEmpty()) {
-      revokeAtNodes(ring, card, full);
-    }
-  }
-
-  private DelegationCertificate revokeListed(Approver person) throws InterruptedException {
-    DelegationCertificate terms =
-        DelegationIds.one(id, person.delegating().issued(), DelegationCertificate::id);
-    atNodes = NodeRevocation.NONE;
-    if (terms.kind().equals(DelegationCertificate.SUBSTITUTION)) {
-      revokeAtNodes(person.ring(), person.card(), terms.id());
-      if (atNodes.equals(NodeRevocation.NONE)) {
-        Console.say("no node in force has a copy of your key for this delegation");
-      }
-    }
-    return terms;
-  }
-
-  private void revokeAtNodes(Ring ring, ApproverCard card, String full)
-      throws InterruptedException {
-    atNodes = NodeRevocation.run(ring, card, full, Instant.now());
-    if (atNodes.destroyed().isPresent()) {
-      Console.say("the node has destroyed its copy of your key; telling the coordinator");
-    }
   }
 }

@@ -1,7 +1,4 @@
-/**
- * The commands for approvers: list, approve, refuse and follow requests. {@link Approver} holds the
- * open card, and {@link Sheet} is what they read before they decide.
- */
+/** The commands for approvers: list, approve, refuse and follow requests, and delegate. */
 @NullMarked
 package io.countersign.deploy.cli.internal.inbox;
 

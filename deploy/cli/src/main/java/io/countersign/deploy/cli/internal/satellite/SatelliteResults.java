@@ -1,98 +1,36 @@
 package io.countersign.deploy.cli.internal.satellite;
 
+import io.countersign.admin.internal.satellite.OrderResult;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.guard.SatelliteReceipt;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/** Formats satellites' answers as text or JSON, and derives the exit code. */
+/** The output and exit code for satellites' answers. */
 final class SatelliteResults {
   private SatelliteResults() {}
 
-  /**
-   * One satellite's answer about one device.
-   *
-   * @param receipt empty if the satellite did not answer
-   */
-  record Result(String satellite, String device, Optional<SatelliteReceipt> receipt) {
-    private ExitCode exit() {
-      if (receipt.isEmpty()) {
-        return ExitCode.REMOTE;
-      }
-      return switch (receipt.get().result()) {
-        case SatelliteReceipt.DONE, SatelliteReceipt.TOLD -> ExitCode.DONE;
-        case SatelliteReceipt.PENDING -> ExitCode.PENDING;
-        default -> ExitCode.REFUSED;
-      };
+  private static ExitCode exit(Optional<SatelliteReceipt> receipt) {
+    if (receipt.isEmpty()) {
+      return ExitCode.REMOTE;
     }
-
-    private String line() {
-      if (receipt.isEmpty()) {
-        return satellite
-            + ": no answer about "
-            + device
-            + "; the order may still have been applied";
-      }
-      SatelliteReceipt got = receipt.get();
-      String is = satellite + ": " + device + " is " + (got.on() ? "on" : "off");
-      return switch (got.result()) {
-        case SatelliteReceipt.DONE, SatelliteReceipt.TOLD ->
-            got.votes() == 0 ? is : is + ", " + votes(got);
-        case SatelliteReceipt.PENDING -> is + " still, " + votes(got);
-        default -> is + "; the order is refused: " + why(got.result());
-      };
-    }
-
-    private static String votes(SatelliteReceipt got) {
-      return got.votes()
-          + " of "
-          + got.needed()
-          + " operators want it "
-          + (got.on() ? "off" : "on");
-    }
-
-    private static String why(String check) {
-      String reason =
-          switch (check) {
-            case "order:operator" -> "the card's holder is not in satellite.operators";
-            case "order:revoked" -> "the card is revoked";
-            case "order:card-expired" -> "the card has expired";
-            case "order:expired" -> "it is not valid now: compare the clocks";
-            case "order:number" -> "its number is in the future: compare the clocks";
-            case SatelliteReceipt.OLD -> "a newer order was already applied";
-            default -> "see the satellite's log";
-          };
-      return reason + " (" + check + ")";
-    }
-
-    private Map<String, Object> json() {
-      Map<String, Object> all = new LinkedHashMap<>();
-      all.put("satellite", satellite);
-      all.put("device", device);
-      all.put("result", receipt.map(SatelliteReceipt::result).orElse("no-answer"));
-      receipt.ifPresent(
-          got -> {
-            all.put("state", got.on() ? "on" : "off");
-            all.put("number", got.number());
-            all.put("votes", got.votes());
-            all.put("needed", got.needed());
-          });
-      return all;
-    }
+    return switch (receipt.get().result()) {
+      case SatelliteReceipt.DONE, SatelliteReceipt.TOLD -> ExitCode.DONE;
+      case SatelliteReceipt.PENDING -> ExitCode.PENDING;
+      default -> ExitCode.REFUSED;
+    };
   }
 
   /** Prints the results and returns the most severe exit code. */
-  static int report(List<Result> results, boolean json) {
+  static int report(List<OrderResult> results, boolean json) {
     if (json) {
-      Console.json(results.stream().map(Result::json).toList());
+      Console.json(results.stream().map(OrderResult::json).toList());
     } else {
       results.forEach(result -> Console.print(result.line()));
     }
     for (ExitCode worst : List.of(ExitCode.REFUSED, ExitCode.REMOTE, ExitCode.PENDING)) {
-      if (results.stream().anyMatch(result -> result.exit() == worst)) {
+      if (results.stream().anyMatch(result -> exit(result.receipt()) == worst)) {
         return worst.code();
       }
     }

@@ -3,9 +3,9 @@ package io.countersign.deploy.cli.internal.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.countersign.admin.internal.audit.LogReport;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.cli.CountersignCommand;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogEntry;
@@ -76,10 +76,10 @@ class AuditVerifyTest {
       assertThat(finding.role()).isEqualTo("agents");
       assertThat(finding.serial()).isEqualTo(RING.identity("agents-1").publicKey().serial());
       assertThat(finding.result()).isEqualTo(new Sound(open.head(), 5, 3, 0));
-      assertThat(AuditText.lines(finding))
+      assertThat(report(finding).lines())
           .contains("  head      record 8, hash " + open.head().hash())
           .contains("  unsealed  0 bytes");
-      assertThat(AuditText.json(finding, ExitCode.DONE))
+      assertThat(AuditVerifyCommand.json(report(finding)))
           .containsEntry("exit", 0)
           .containsEntry("sound", true)
           .containsEntry("records", 5L)
@@ -106,9 +106,9 @@ class AuditVerifyTest {
               assertThat(bad.record()).isEqualTo(n);
               assertThat(bad.lastGood().n()).isEqualTo(n - 2);
             });
-    assertThat(AuditText.lines(finding))
+    assertThat(report(finding).lines())
         .contains("  bad       record " + n + ", " + second + " line 2");
-    assertThat(AuditText.json(finding, ExitCode.INTEGRITY))
+    assertThat(AuditVerifyCommand.json(report(finding)))
         .containsEntry("exit", 6)
         .hasEntrySatisfying(
             "firstBad",
@@ -209,7 +209,7 @@ class AuditVerifyTest {
     assertThat(verify(strange.toString())).isEqualTo(6);
     LogAudit.Finding finding = audit(strange, "");
     assertThat(finding.node()).isEqualTo("stranger");
-    assertThat(AuditText.lines(finding).get(0)).contains("a log of 'stranger'");
+    assertThat(report(finding).lines().get(0)).contains("a log of 'stranger'");
     assertThat(verify(log.toString(), "--node", "stranger")).isEqualTo(1);
   }
 
@@ -242,7 +242,7 @@ class AuditVerifyTest {
     assertThat(finding.folder().torn()).containsExactly("torn-20261121T091849123Z.bin");
     assertThat(finding.folder().foreign()).hasSize(100);
     assertThat(finding.folder().notShown()).isEqualTo(21);
-    assertThat(String.join("", AuditText.lines(finding)))
+    assertThat(String.join("", report(finding).lines()))
         .contains("not part of the log")
         .doesNotContain("\u001b");
 
@@ -313,5 +313,9 @@ class AuditVerifyTest {
     List<String> all = new ArrayList<>(List.of("audit", "verify"));
     all.addAll(List.of(words));
     return CountersignCommand.commandLine().execute(all.toArray(String[]::new));
+  }
+
+  private static LogReport report(LogAudit.Finding finding) {
+    return new LogReport(finding, /* formerKey= */ false, Optional.empty());
   }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.audit.LogReport;
 import io.countersign.deploy.audit.Contradictions.Kind;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.cli.CountersignCommand;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogEntry;
@@ -73,7 +73,7 @@ class AuditWitnessTest {
     assertThat(finding.witnesses().get(0).heads()).isEqualTo(2);
     assertThat(finding.witnesses().get(0).newest()).isEqualTo(8);
     assertThat(run(log, "--witness", witness.toString())).isZero();
-    assertThat(AuditText.lines(audit(log)).toString()).contains("none given");
+    assertThat(report(audit(log)).lines().toString()).contains("none given");
   }
 
   @Test
@@ -91,10 +91,10 @@ class AuditWitnessTest {
               assertThat(missing.n()).isEqualTo(8);
               assertThat(missing.witness()).isEqualTo("agents-2");
             });
-    assertThat(AuditText.lines(finding).toString())
+    assertThat(report(finding).lines().toString())
         .contains("NOT what the node wrote")
         .contains("truncated or rolled back: record 8");
-    assertThat(AuditText.json(finding, ExitCode.INTEGRITY)).containsEntry("missingHeadsCount", 1L);
+    assertThat(AuditVerifyCommand.json(report(finding))).containsEntry("missingHeadsCount", 1L);
   }
 
   @Test
@@ -174,7 +174,7 @@ class AuditWitnessTest {
     assertThat(finding.contradictions().count()).isZero();
     assertThat(finding.witnesses().get(0).wrong()).isEqualTo(3);
     assertThat(finding.isSound()).isFalse();
-    assertThat(AuditText.lines(finding).toString())
+    assertThat(report(finding).lines().toString())
         .contains("sound, but a witness is not")
         .contains("its record 3 has a head that the node did not sign");
   }
@@ -189,7 +189,7 @@ class AuditWitnessTest {
 
     assertThat(finding.witnesses().get(0).isSound()).isFalse();
     assertThat(finding.contradictions().count()).isEqualTo(1);
-    assertThat(AuditText.lines(finding).toString()).contains("it is itself bad at");
+    assertThat(report(finding).lines().toString()).contains("it is itself bad at");
     assertThat(audit(log, witness).isSound()).isFalse();
   }
 
@@ -283,5 +283,9 @@ class AuditWitnessTest {
     all.addAll(List.of("--pin", RING.pin().hex()));
     all.addAll(List.of(words));
     return CountersignCommand.commandLine().execute(all.toArray(String[]::new));
+  }
+
+  private static LogReport report(LogAudit.Finding finding) {
+    return new LogReport(finding, /* formerKey= */ false, Optional.empty());
   }
 }

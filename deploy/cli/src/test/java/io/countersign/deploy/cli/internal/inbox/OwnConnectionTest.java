@@ -3,11 +3,17 @@ package io.countersign.deploy.cli.internal.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.ApprovalSheet;
+import io.countersign.admin.ApproverClient;
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.inbox.Seats;
 import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.CardLocation;
+import io.countersign.client.Outcome;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CountersignCommand;
@@ -48,6 +54,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -318,6 +325,63 @@ class OwnConnectionTest {
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("countersign connection");
     }
+  }
+
+  @Test
+  void theClientListsReadsAndApproves() throws Exception {
+    server.put("/v1/inbox", Map.of("requests", List.of(view(request.request().name()))));
+    try (ApproverClient ada = client("correct horse")) {
+      assertThat(ada.waiting()).containsExactly(id);
+      ApprovalSheet sheet = ada.read(id, Files.write(home.resolve("own"), DOCUMENT));
+      assertThat(sheet.content().orElseThrow()).isEqualTo(DOCUMENT);
+      assertThat(sheet.lines()).contains("request   " + id);
+      assertThat(server.posted).isEmpty();
+
+      assertThat(ada.approve(sheet)).isEqualTo(Outcome.DONE);
+    }
+    assertThat(server.posted)
+        .map(one -> SignedApproval.again(one).approval().device())
+        .isEqualTo(DEVICES);
+  }
+
+  @Test
+  void theClientRefuses() throws Exception {
+    try (ApproverClient ada = client("correct horse")) {
+      assertThat(ada.refuse(id, "wrong draft")).isEqualTo(Outcome.DONE);
+    }
+    assertThat(server.posted).hasSize(1);
+    assertThat(server.paths).endsWith("/v1/inbox/" + id + "/dissent");
+  }
+
+  @Test
+  void theClientGivesEachFailureItsReason() throws Exception {
+    assertFails(Reason.LOCAL, () -> client("wrong horse"));
+    Path other = Files.writeString(home.resolve("own"), "Pay two.");
+    try (ApproverClient ada = client("correct horse");
+        ApproverClient second = client("correct horse")) {
+      ApprovalSheet sheet = ada.read(id);
+      assertFails(Reason.LOCAL, () -> second.approve(sheet));
+      assertFails(Reason.REMOTE, () -> ada.read("ab".repeat(32)));
+      assertFails(Reason.INTEGRITY, () -> ada.read(id, other));
+      server.answers.put("/v1/inbox/" + id + "/content", Files.readAllBytes(other));
+      assertFails(Reason.INTEGRITY, () -> ada.read(id));
+    }
+    assertThat(server.posted).isEmpty();
+  }
+
+  private static void assertFails(Reason reason, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            AdminException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+  }
+
+  private ApproverClient client(String pin) throws IOException, InterruptedException {
+    return ApproverClient.open(
+        cards.resolve("ada.card").toString(),
+        pin.toCharArray(),
+        home.resolve("ring.connection"),
+        home.resolve("records"),
+        Listener.SILENT);
   }
 
   private List<SignedApproval> approveWith(ApproverCard with) {

@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.audit;
+package io.countersign.admin.internal.audit;
 
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.deploy.audit.Contradictions.Contradiction;
@@ -6,7 +6,6 @@ import io.countersign.deploy.audit.Contradictions.Kind;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.audit.LogAudit.Finding;
 import io.countersign.deploy.audit.LogFolder;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.log.LogVerification.Damaged;
 import io.countersign.protocol.log.LogVerification.Sound;
@@ -158,9 +157,8 @@ final class AuditText {
     }
   }
 
-  static Map<String, Object> json(Finding finding, ExitCode exit) {
+  static Map<String, Object> json(Finding finding) {
     Map<String, Object> result = new LinkedHashMap<>();
-    result.put("exit", exit.code());
     result.put("sound", finding.isSound());
     result.put("node", finding.node());
     result.put("role", finding.role());

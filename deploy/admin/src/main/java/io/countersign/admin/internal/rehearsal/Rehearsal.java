@@ -1,7 +1,10 @@
-package io.countersign.deploy.cli.internal.rehearsal;
+package io.countersign.admin.internal.rehearsal;
 
-import io.countersign.admin.internal.rehearsal.Round;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.AgentKind;
@@ -25,7 +28,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -39,16 +41,17 @@ public final class Rehearsal {
   /**
    * A question, and the finding that an answer leads to.
    *
-   * @param once true for a person, for whom the command does not wait
+   * @param once true for a person, for whom the rehearsal does not wait
    */
   private record Task(Question question, boolean once, Function<Answer, Finding> judge) {}
 
-  /** One party's remaining tasks, and the time at which the first was begun. */
+  /** One party's remaining tasks, and the deadline of the first. */
   private static final class Queue {
     private final Deque<Task> tasks;
-    private long since = System.nanoTime();
+    private Deadline deadline;
 
-    Queue(List<Task> tasks) {
+    Queue(List<Task> tasks, Duration timeout) {
+      this.deadline = Deadline.after(timeout);
       this.tasks = new ArrayDeque<>(tasks);
     }
   }
@@ -60,7 +63,24 @@ public final class Rehearsal {
   private final ModularPower power = Engines.best().publicPower();
   private final List<Finding> findings = new ArrayList<>();
 
-  public Rehearsal(Session session, List<Ring.KeySet> keys) throws InterruptedException {
+  /**
+   * Prepares a rehearsal under the current record.
+   *
+   * @param key empty for all keys
+   */
+  public static Rehearsal of(Session session, String key) throws InterruptedException {
+    RecordSync.refresh(session);
+    List<Ring.KeySet> keys =
+        key.isEmpty()
+            ? session.ring().keys().stream().filter(one -> !one.deleted()).toList()
+            : List.of(session.key(key));
+    if (keys.get(0).deleted()) {
+      throw new AdminException(Reason.LOCAL, "key " + key + " is deleted: name another");
+    }
+    return new Rehearsal(session, keys);
+  }
+
+  private Rehearsal(Session session, List<Ring.KeySet> keys) throws InterruptedException {
     this.session = session;
     this.ring = session.ring().snapshot();
     this.keys = keys;
@@ -70,9 +90,9 @@ public final class Rehearsal {
   /**
    * Asks every device and card of the keys.
    *
-   * @param patience the time that a node has for each answer
+   * @param timeout the time that a node has for each answer
    */
-  public List<Finding> run(Duration patience) throws IOException, InterruptedException {
+  public List<Finding> run(Duration timeout) throws IOException, InterruptedException {
     List<String> devices =
         keys.stream()
             .flatMap(key -> key.record().devices().stream())
@@ -81,7 +101,7 @@ public final class Rehearsal {
             .filter(device -> !ring.revokes(device))
             .toList();
     List<Queue> queues = new ArrayList<>();
-    devices.forEach(device -> queues.add(new Queue(shares(device))));
+    devices.forEach(device -> queues.add(new Queue(shares(device), timeout)));
     Round round = new Round(session.config().folder().resolve("rehearsal.seed"));
     for (String agent : approvers(devices)) {
       if (ring.policy().delegations().role(agent).isPresent()) {
@@ -96,15 +116,14 @@ public final class Rehearsal {
       }
       boolean person = isPerson(agent);
       Octets seed = person ? round.seed(Instant.now()) : Round.random();
-      queues.add(new Queue(List.of(card(agent, person, seed))));
+      queues.add(new Queue(List.of(card(agent, person, seed)), timeout));
     }
-    while (!queues.isEmpty()) {
+    do {
       for (Queue queue : queues) {
-        advance(queue, patience);
+        advance(queue, timeout);
       }
       queues.removeIf(queue -> queue.tasks.isEmpty());
-      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
-    }
+    } while (!queues.isEmpty() && Deadline.never().pause(POLL));
     if (findings.stream()
         .noneMatch(
             one -> one.kind().equals(Finding.PERSON) && one.state().equals(Answer.PENDING))) {
@@ -117,17 +136,17 @@ public final class Rehearsal {
     return List.copyOf(findings);
   }
 
-  private void advance(Queue queue, Duration patience) throws InterruptedException {
+  private void advance(Queue queue, Duration timeout) throws InterruptedException {
     Task task = queue.tasks.element();
     Optional<String> away = away(task.question());
     if (away.isEmpty()) {
       Answer answer = session.api().rehearse(task.question());
       if (task.once() || !answer.state().equals(Answer.PENDING)) {
         findings.add(queue.tasks.remove().judge().apply(answer));
-        queue.since = System.nanoTime();
+        queue.deadline = Deadline.after(timeout);
         return;
       }
-      if (System.nanoTime() - queue.since < patience.toNanos()) {
+      if (!queue.deadline.hasPassed()) {
         return;
       }
     }

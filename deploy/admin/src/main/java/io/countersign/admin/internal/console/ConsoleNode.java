@@ -1,7 +1,7 @@
-package io.countersign.deploy.cli.internal.console;
+package io.countersign.admin.internal.console;
 
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.console.internal.LocalConsole;
@@ -45,8 +45,8 @@ public record ConsoleNode(URI url, Optional<Path> trusted) {
             .flatMap(part -> part.console().stream())
             .toList();
     if (found.size() != 1) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           found.isEmpty()
               ? "no such node on this machine serves a console: give the address from your"
                   + " invitation, as --node https://HOST:PORT"
@@ -59,8 +59,8 @@ public record ConsoleNode(URI url, Optional<Path> trusted) {
             .map(NodeConfig.PemFiles::certificate)
             .orElse(console.folder().resolve(WebCertificate.GENERATED));
     if (!Files.exists(certificate)) {
-      throw new CommandFailure(
-          ExitCode.REMOTE, "the node has not started its console yet: start or restart the node");
+      throw new AdminException(
+          Reason.REMOTE, "the node has not started its console yet: start or restart the node");
     }
     return new ConsoleNode(console.url(), Optional.of(certificate));
   }
@@ -75,14 +75,14 @@ public record ConsoleNode(URI url, Optional<Path> trusted) {
       return new LocalConsole(url, tls(), port, Clock.systemUTC());
     } catch (Refusal e) {
       String detail = SafeText.line(String.valueOf(e.getMessage()));
-      throw new CommandFailure(
-          ExitCode.REMOTE,
+      throw new AdminException(
+          Reason.REMOTE,
           detail.contains("certification path")
               ? "the certificate of %s is not trusted: get it from the node's operator, and add --node-certificate FILE"
                   .formatted(url)
               : "no console answers at %s: %s".formatted(url, detail));
     } catch (IOException | GeneralSecurityException e) {
-      throw new CommandFailure(ExitCode.LOCAL, String.valueOf(e.getMessage()));
+      throw new AdminException(Reason.LOCAL, String.valueOf(e.getMessage()));
     }
   }
 

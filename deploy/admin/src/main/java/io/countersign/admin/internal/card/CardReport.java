@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.card;
+package io.countersign.admin.internal.card;
 
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.PublicCard;
@@ -18,14 +18,14 @@ import java.util.List;
  * @param fingerprint of its enrolment, in hex; empty, like the words, without an agreement key
  * @param heldAt the nodes that hold its keys; their state is empty for an enrolment
  */
-record CardReport(
+public record CardReport(
     String name,
     String serial,
     int bits,
     String fingerprint,
     String words,
     List<HeldState> heldAt) {
-  static CardReport of(Enrolment enrolment) {
+  public static CardReport of(Enrolment enrolment) {
     return new CardReport(
         enrolment.name(),
         Ring.serial(enrolment.publicKey()),
@@ -37,7 +37,7 @@ record CardReport(
             : List.of(new HeldState(enrolment.heldAt(), enrolment.service(), "", 0, 0)));
   }
 
-  static CardReport of(PublicCard card) {
+  public static CardReport of(PublicCard card) {
     if (card.agreementKey().isEmpty()) {
       int bits = card.userKey().getModulus().bitLength();
       return new CardReport(card.name(), Ring.serial(card.userKey()), bits, "", "", List.of());
@@ -50,7 +50,7 @@ record CardReport(
   }
 
   /** Adds what the nodes of a server-held card say about its keys. */
-  CardReport at(CardLocation location) {
+  public CardReport at(CardLocation location) {
     if (!(location instanceof HeldLocation held)) {
       return this;
     }
@@ -62,7 +62,7 @@ record CardReport(
     return HexFormat.of().formatHex(key.getEncoded());
   }
 
-  List<String> lines() {
+  public List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add("name    " + name);
     lines.add("serial  " + serial);

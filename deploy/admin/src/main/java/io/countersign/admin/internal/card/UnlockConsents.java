@@ -1,8 +1,8 @@
-package io.countersign.deploy.cli.internal.card;
+package io.countersign.admin.internal.card;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.agent.internal.held.UnlockStatement;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -37,8 +37,8 @@ record UnlockConsents(Map<String, UnlockStatement> statements) {
         statements.put(line, Json.read("consent", payload, UnlockStatement.class));
       }
     } catch (EvidenceException e) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           file + " is not a file of consents: get it again, or name a new one with --consents");
     }
     return new UnlockConsents(statements);

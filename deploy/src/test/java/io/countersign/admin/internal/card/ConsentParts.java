@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.card;
+package io.countersign.admin.internal.card;
 
 import io.countersign.admin.AdminException;
 import io.countersign.agent.internal.held.UnlockStatement;

@@ -1,0 +1,57 @@
+package io.countersign.admin.internal.audit;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.session.RequestIds;
+import io.countersign.coordinator.ArchivedRequest;
+import io.countersign.deploy.config.RecordFolder;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.EvidenceReport;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The evidence of an old signature, from an archive of a coordinator's journal. */
+public record ArchivedEvidence(String id, EvidenceFile evidence) {
+  /**
+   * Finds the request whose id starts with a prefix, after applying the records beside {@code
+   * recordFile} to the ring.
+   */
+  public static ArchivedEvidence find(Path archive, String prefix, Ring ring, Path recordFile)
+      throws IOException {
+    RecordFolder records = RecordFolder.beside(recordFile);
+    records.obey(ring);
+    String id =
+        RequestIds.unique(prefix, ArchivedRequest.ids(archive, prefix))
+            .orElseThrow(() -> notInArchive(archive));
+    EvidenceFile evidence =
+        ArchivedRequest.evidence(archive, Octets.ofHex(id), ring, records)
+            .orElseThrow(() -> notInArchive(archive));
+    return new ArchivedEvidence(id, evidence);
+  }
+
+  /** Checks the evidence. A failure is only a warning, because an auditor needs that file too. */
+  public Optional<EvidenceReport> check(Ring ring, Listener listener) {
+    try {
+      return Optional.of(
+          EvidenceFiles.checked(() -> EvidenceCheck.report(evidence, ring.genesis())));
+    } catch (AdminException failed) {
+      listener.progress(
+          "the evidence was written, but does not verify: "
+              + failed.getMessage()
+              + ". Keep the archive, and compare it with the coordinator's log");
+      return Optional.empty();
+    }
+  }
+
+  private static AdminException notInArchive(Path archive) {
+    return new AdminException(
+        Reason.LOCAL,
+        archive + " has no signature for that request: check the id, or try another archive");
+  }
+}

@@ -1,0 +1,59 @@
+package io.countersign.admin.internal.notify;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.NotifyConfig;
+import io.countersign.deploy.notify.internal.ApproverNotifier;
+import io.countersign.deploy.notify.internal.Notice;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A trial notice to every recipient of a coordinator's notifications. */
+public final class TrialNotice {
+  private TrialNotice() {}
+
+  /** One delivery. The error is empty if the recipient accepted it. */
+  public record Result(String to, String error) {}
+
+  /** Sends the notices, given the coordinator's {@code node.conf}. */
+  public static List<Result> sendAll(Path conf) throws InterruptedException {
+    NodeConfig node = NodeConfigReader.read(conf);
+    Path file = conf.toAbsolutePath().resolveSibling(NotifyConfig.FILE);
+    if (!(node.part() instanceof NodeConfig.CoordinatorPart)) {
+      throw new AdminException(
+          Reason.LOCAL, node.node() + " sends no notifications: name a coordinator's node.conf");
+    }
+    if (Files.notExists(file)) {
+      throw new AdminException(
+          Reason.LOCAL, "there is no " + file + ": write it as docs/notifications.md shows");
+    }
+    NotifyConfig config = NotifyConfig.read(file);
+    List<String> people =
+        config.mail().stream().flatMap(mail -> mail.to().keySet().stream()).sorted().toList();
+    List<Result> results = new ArrayList<>();
+    try (ApproverNotifier notifier =
+        new ApproverNotifier(file.resolveSibling(""), node.ring(), Clock.systemUTC(), List.of())) {
+      for (ApproverNotifier.Message message :
+          notifier.messages(config, Notice.test(node.ring(), people))) {
+        results.add(send(message));
+      }
+    }
+    return results;
+  }
+
+  private static Result send(ApproverNotifier.Message message) throws InterruptedException {
+    try {
+      message.delivery().attempt();
+      return new Result(message.where(), "");
+    } catch (IOException e) {
+      return new Result(message.where(), Causes.of(e));
+    }
+  }
+}

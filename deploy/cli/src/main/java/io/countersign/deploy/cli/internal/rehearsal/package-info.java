@@ -1,8 +1,0 @@
-/**
- * The requester's side of {@code countersign rehearse}: {@link Rehearsal} asks and verifies, {@link
- * Finding} is one result, and {@link Round} keeps the challenge for people between runs.
- */
-@NullMarked
-package io.countersign.deploy.cli.internal.rehearsal;
-
-import org.jspecify.annotations.NullMarked;
