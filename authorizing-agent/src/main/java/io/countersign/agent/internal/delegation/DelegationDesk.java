@@ -150,15 +150,15 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
       requireInForce(copy);
     }
     requireUsable(copy, ring);
-    Motion motion = Motion.verified(ring, clock.instant(), copy, call.statement(), call.matter());
+    VerifiedStatement motion = VerifiedStatement.verified(ring, clock.instant(), copy, call.statement(), call.matter());
     require(
         !history.isWithdrawn(copy, said),
         "delegation:replay",
         said.agent()
             + " has made a later statement on this request: check the clock, and try again");
-    Ballot before =
+    DelegateStatements before =
         folder.ballot(copy, motion.signed()).without(one -> history.isWithdrawn(copy, one));
-    Ballot ballot = before.with(call.statement(), call.matter().validFor());
+    DelegateStatements ballot = before.with(call.statement(), call.matter().validFor());
     if (copy.hasEnded()) {
       return copy.last();
     }
@@ -196,7 +196,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   }
 
   /** Takes the caller's piece of a split copy, and uses the key once enough signers gave theirs. */
-  private Outcome withPiece(Motion motion, Ballot ballot, SealedBox answer) {
+  private Outcome withPiece(VerifiedStatement motion, DelegateStatements ballot, SealedBox answer) {
     Copy copy = motion.copy();
     String person = motion.said().agent();
     Optional<byte[]> part = copies.take(copy, person, answer, ballot.until(), motion.ring());
@@ -211,7 +211,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
       }
       try (ClearKey key =
           copies
-              .combine(copy, Motion.signers(statements), part.get(), motion.ring())
+              .combine(copy, VerifiedStatement.signers(statements), part.get(), motion.ring())
               .orElseThrow(() -> unopened(copy))) {
         return use(motion, ballot, statements, key);
       }
@@ -244,7 +244,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
         && copy.lastRequest().equals(said.request());
   }
 
-  private Outcome use(Motion motion, Ballot ballot, List<String> statements, ClearKey key) {
+  private Outcome use(VerifiedStatement motion, DelegateStatements ballot, List<String> statements, ClearKey key) {
     Outcome outcome = motion.sign(key, statements, ballot);
     Copy copy = motion.copy();
     host.audit(

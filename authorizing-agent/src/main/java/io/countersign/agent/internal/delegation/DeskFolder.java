@@ -51,9 +51,9 @@ final class DeskFolder {
         .toList();
   }
 
-  Ballot ballot(Copy copy, SignedRequest signed) {
+  DelegateStatements ballot(Copy copy, SignedRequest signed) {
     Path file = ballotFile(copy, signed.id().hex());
-    Ballot ballot = read(file, DeskFolder::parseBallot).orElseGet(() -> Ballot.empty(signed));
+    DelegateStatements ballot = read(file, DeskFolder::parseBallot).orElseGet(() -> DelegateStatements.empty(signed));
     if (!ballot.request().equals(signed.id().hex())) {
       throw new EvidenceException(
           CHECK, file.getFileName() + " is damaged: it names another request. Submit a new one");
@@ -83,7 +83,7 @@ final class DeskFolder {
     write(folder.resolve(copy.id() + COPY), copy.stored());
   }
 
-  void write(Copy copy, Ballot ballot) {
+  void write(Copy copy, DelegateStatements ballot) {
     write(ballotFile(copy, ballot.request()), ballot);
   }
 
@@ -147,8 +147,8 @@ final class DeskFolder {
         : Json.read(CHECK, json, Copy.class);
   }
 
-  private static Ballot parseBallot(byte[] json) {
-    return Json.read(CHECK, json, Ballot.class);
+  private static DelegateStatements parseBallot(byte[] json) {
+    return Json.read(CHECK, json, DelegateStatements.class);
   }
 
   private void write(Path file, Object value) {

@@ -5,7 +5,7 @@ import io.countersign.agent.internal.delegation.Authority;
 import io.countersign.deploy.review.internal.Members;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
-import io.countersign.deploy.review.internal.Standing;
+import io.countersign.deploy.review.internal.ApprovalProgress;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -137,7 +137,7 @@ public record Sheet(
     return warnings;
   }
 
-  private Standing standing() {
-    return Standing.of(ring, request(), asked.shown().view());
+  private ApprovalProgress standing() {
+    return ApprovalProgress.of(ring, request(), asked.shown().view());
   }
 }

@@ -12,13 +12,13 @@ import java.util.stream.Collectors;
  * Who has decided a request and who still may. The decisions are the coordinator's claim; who is
  * entitled, and who is a person, comes from the ring's record.
  */
-public record Standing(List<Member> approved, List<Member> refused, List<Member> awaited) {
+public record ApprovalProgress(List<Member> approved, List<Member> refused, List<Member> awaited) {
   /**
    * @param kind {@code person} or {@code machine}
    */
   public record Member(String name, String kind) {}
 
-  public static Standing of(Ring ring, SigningRequest request, RequestView view) {
+  public static ApprovalProgress of(Ring ring, SigningRequest request, RequestView view) {
     List<String> approved = view.people().approved();
     List<String> refused =
         view.people().declined().stream()
@@ -34,7 +34,7 @@ public record Standing(List<Member> approved, List<Member> refused, List<Member>
             .map(Ring.Agent::name)
             .filter(name -> !approved.contains(name) && !refused.contains(name))
             .toList();
-    return new Standing(members(ring, approved), members(ring, refused), members(ring, awaited));
+    return new ApprovalProgress(members(ring, approved), members(ring, refused), members(ring, awaited));
   }
 
   public List<String> lines() {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A delegate's verified statement on a verified request, and what it leads to. Pure. */
-record Motion(
+record VerifiedStatement(
     Ring ring, Instant now, Copy copy, SignedRequest signed, Statement said, Matter matter) {
 
   /**
@@ -32,10 +32,10 @@ record Motion(
    *
    * @throws EvidenceException with the reason
    */
-  static Motion verified(Ring ring, Instant now, Copy copy, String statement, Matter matter) {
+  static VerifiedStatement verified(Ring ring, Instant now, Copy copy, String statement, Matter matter) {
     SignedRequest signed = SignedRequest.verified(matter.request(), ring);
     signed.requireValidAt(now);
-    Motion motion = new Motion(ring, now, copy, signed, Statement.read(statement), matter);
+    VerifiedStatement motion = new VerifiedStatement(ring, now, copy, signed, Statement.read(statement), matter);
     OwnHand hand = motion.unsigning(statement);
     if (motion.approves()) {
       if (matter.validFor() < 1) {
@@ -57,7 +57,7 @@ record Motion(
    *
    * @param ready false for a delegate whose piece of the key is missing
    */
-  List<String> statements(Ballot ballot, Predicate<String> ready) {
+  List<String> statements(DelegateStatements ballot, Predicate<String> ready) {
     return Stream.concat(Stream.of(said.agent()), copy.people(ring).stream())
         .distinct()
         .filter(ready)
@@ -85,7 +85,7 @@ record Motion(
   }
 
   /** Returns the answer while statements, or the pieces that go with them, are missing. */
-  Outcome waiting(List<String> statements, Ballot ballot, Predicate<String> ready) {
+  Outcome waiting(List<String> statements, DelegateStatements ballot, Predicate<String> ready) {
     List<String> others = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     for (String name : copy.people(ring)) {
@@ -104,7 +104,7 @@ record Motion(
   }
 
   /** Signs the approvals and unlock answers, valid for the shortest time asked, or the dissent. */
-  Outcome sign(ApproverCard key, List<String> statements, Ballot ballot) {
+  Outcome sign(ApproverCard key, List<String> statements, DelegateStatements ballot) {
     Via via = new Via(copy.certificate(), statements);
     Acting acting = via.verified(copy.principal(), said.act(), signed, ring, now).orElseThrow();
     OwnHand hand = OwnHand.onBehalf(ring, acting, via, key, () -> now);

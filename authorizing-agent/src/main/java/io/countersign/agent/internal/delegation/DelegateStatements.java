@@ -18,8 +18,8 @@ import java.util.function.Predicate;
  * @param validFor by delegate, the longest that they let the approval count, in seconds
  * @param approved true once the key has signed an approval
  */
-@ReadsUpTo(Ballot.VERSION)
-record Ballot(
+@ReadsUpTo(DelegateStatements.VERSION)
+record DelegateStatements(
     int v,
     String request,
     long notAfter,
@@ -28,8 +28,8 @@ record Ballot(
     boolean approved) {
   static final int VERSION = 1;
 
-  static Ballot empty(SignedRequest signed) {
-    return new Ballot(
+  static DelegateStatements empty(SignedRequest signed) {
+    return new DelegateStatements(
         VERSION, signed.id().hex(), signed.request().notAfter(), Map.of(), Map.of(), false);
   }
 
@@ -38,7 +38,7 @@ record Ballot(
    *
    * @throws EvidenceException if it would undo a refusal or a later statement
    */
-  Ballot with(String text, long seconds) {
+  DelegateStatements with(String text, long seconds) {
     Statement said = Statement.read(text);
     String stored = statements.get(said.agent());
     if (stored != null) {
@@ -62,13 +62,13 @@ record Ballot(
     all.put(said.agent(), text);
     Map<String, Long> limits = new TreeMap<>(validFor);
     limits.put(said.agent(), seconds);
-    return new Ballot(v, request, notAfter, all, limits, approved);
+    return new DelegateStatements(v, request, notAfter, all, limits, approved);
   }
 
-  Ballot without(Predicate<Statement> lapsed) {
+  DelegateStatements without(Predicate<Statement> lapsed) {
     Map<String, String> rest = new TreeMap<>(statements);
     rest.values().removeIf(text -> lapsed.test(Statement.read(text)));
-    return new Ballot(v, request, notAfter, rest, validFor, approved);
+    return new DelegateStatements(v, request, notAfter, rest, validFor, approved);
   }
 
   /** Returns the last second at which a node may still take the request as valid. */
@@ -76,8 +76,8 @@ record Ballot(
     return notAfter + SignedRequest.CLOCK_SKEW_SECONDS;
   }
 
-  Ballot asApproved() {
-    return new Ballot(v, request, notAfter, statements, validFor, true);
+  DelegateStatements asApproved() {
+    return new DelegateStatements(v, request, notAfter, statements, validFor, true);
   }
 
   /** Returns a delegate's statement if it is for this act. */
