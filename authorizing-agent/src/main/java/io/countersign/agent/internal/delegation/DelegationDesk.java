@@ -150,7 +150,8 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
       requireInForce(copy);
     }
     requireUsable(copy, ring);
-    VerifiedStatement motion = VerifiedStatement.verified(ring, clock.instant(), copy, call.statement(), call.matter());
+    VerifiedStatement motion =
+        VerifiedStatement.verified(ring, clock.instant(), copy, call.statement(), call.matter());
     require(
         !history.isWithdrawn(copy, said),
         "delegation:replay",
@@ -244,7 +245,8 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
         && copy.lastRequest().equals(said.request());
   }
 
-  private Outcome use(VerifiedStatement motion, DelegateStatements ballot, List<String> statements, ClearKey key) {
+  private Outcome use(
+      VerifiedStatement motion, DelegateStatements ballot, List<String> statements, ClearKey key) {
     Outcome outcome = motion.sign(key, statements, ballot);
     Copy copy = motion.copy();
     host.audit(

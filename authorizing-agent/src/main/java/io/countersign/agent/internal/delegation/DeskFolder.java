@@ -53,7 +53,8 @@ final class DeskFolder {
 
   DelegateStatements ballot(Copy copy, SignedRequest signed) {
     Path file = ballotFile(copy, signed.id().hex());
-    DelegateStatements ballot = read(file, DeskFolder::parseBallot).orElseGet(() -> DelegateStatements.empty(signed));
+    DelegateStatements ballot =
+        read(file, DeskFolder::parseBallot).orElseGet(() -> DelegateStatements.empty(signed));
     if (!ballot.request().equals(signed.id().hex())) {
       throw new EvidenceException(
           CHECK, file.getFileName() + " is damaged: it names another request. Submit a new one");

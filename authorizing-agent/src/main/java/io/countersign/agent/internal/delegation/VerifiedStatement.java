@@ -32,10 +32,12 @@ record VerifiedStatement(
    *
    * @throws EvidenceException with the reason
    */
-  static VerifiedStatement verified(Ring ring, Instant now, Copy copy, String statement, Matter matter) {
+  static VerifiedStatement verified(
+      Ring ring, Instant now, Copy copy, String statement, Matter matter) {
     SignedRequest signed = SignedRequest.verified(matter.request(), ring);
     signed.requireValidAt(now);
-    VerifiedStatement motion = new VerifiedStatement(ring, now, copy, signed, Statement.read(statement), matter);
+    VerifiedStatement motion =
+        new VerifiedStatement(ring, now, copy, signed, Statement.read(statement), matter);
     OwnHand hand = motion.unsigning(statement);
     if (motion.approves()) {
       if (matter.validFor() < 1) {

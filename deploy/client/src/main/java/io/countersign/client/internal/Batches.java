@@ -7,12 +7,12 @@ import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
@@ -82,7 +82,8 @@ public final class Batches {
     Ring.KeySet keySet = access.keySet(key);
     for (ToBeSigned item : items) {
       // The list has only a document's digest, so the ring would apply this rule after approval.
-      if (item.purpose().equals(Purposes.DOCUMENT) && !keySet.record().signsAnything()) {
+      if (RequestKind.of(item.purpose()) == RequestKind.DOCUMENT
+          && !keySet.record().signsAnything()) {
         Optional<SigningRule.Violation> violation =
             SigningRule.check(
                 keySet, access.request(key, item, options), item.content().orElse(null));
@@ -112,7 +113,7 @@ public final class Batches {
 
   private static Batch.Entry entry(ToBeSigned item) {
     Octets content =
-        item.purpose().equals(Purposes.DOCUMENT)
+        RequestKind.of(item.purpose()) == RequestKind.DOCUMENT
             ? Octets.EMPTY
             : item.content().orElse(Octets.EMPTY);
     return new Batch.Entry(

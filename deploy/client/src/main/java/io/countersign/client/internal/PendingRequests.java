@@ -3,11 +3,11 @@ package io.countersign.client.internal;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.MandateEnd;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -199,7 +199,7 @@ public final class PendingRequests {
   private static boolean isFor(Spec spec, SigningRequest pending) {
     return pending.form().equals(form(spec))
         && (pending.purpose().equals(spec.purpose())
-            || (pending.purpose().equals(Purposes.DOCUMENT)
+            || (RequestKind.of(pending.purpose()) == RequestKind.DOCUMENT
                 && spec.key().record().signsAnything()));
   }
 

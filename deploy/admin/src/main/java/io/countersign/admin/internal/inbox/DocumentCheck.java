@@ -11,11 +11,10 @@ import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
-import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,7 +97,7 @@ public final class DocumentCheck {
     if (asked.matches(own.size(), own.digest(asked.algorithm()))) {
       return own.content();
     }
-    if (asked.purpose().equals(Batch.PURPOSE)) {
+    if (RequestKind.of(asked) == RequestKind.BATCH) {
       throw new AdminException(
           Reason.LOCAL, "the request is a batch: give --document the directory of your copies");
     }
@@ -131,7 +130,7 @@ public final class DocumentCheck {
       throws IOException, InterruptedException {
     SigningRequest request = asked.signed().request();
     boolean copies = !document.isEmpty() && !isGiven();
-    if (copies && (content.isEmpty() || !request.purpose().equals(Batch.PURPOSE))) {
+    if (copies && (content.isEmpty() || RequestKind.of(request) != RequestKind.BATCH)) {
       throw new AdminException(
           Reason.LOCAL, document + " is a directory, and the request is no batch: name a file");
     }
@@ -147,7 +146,7 @@ public final class DocumentCheck {
           .orElseGet(() -> Review.unseen("too large to show"))
           .noting(checked);
     }
-    if (content.isPresent() && request.purpose().equals(ContentKind.CRL.purpose())) {
+    if (content.isPresent() && RequestKind.of(request) == RequestKind.CRL) {
       return CrlReview.of(person.ring(), request, content.get(), person.newestCrl(asked), full);
     }
     return content

@@ -2,10 +2,10 @@ package io.countersign.admin.internal.inbox;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.agent.internal.delegation.Authority;
+import io.countersign.deploy.review.internal.ApprovalProgress;
 import io.countersign.deploy.review.internal.Members;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
-import io.countersign.deploy.review.internal.ApprovalProgress;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;

@@ -8,8 +8,8 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
 import io.countersign.deploy.client.Document;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -26,7 +26,8 @@ public record RawJob(
   public static ToBeSigned toBeSigned(
       Ring.KeySet key, String name, Document read, SignatureAlgorithm algorithm, boolean enclose) {
     String purpose = SigningRule.purposeFor(key.record(), read.content());
-    boolean needed = !(purpose.equals(Purposes.DOCUMENT) && key.record().signsAnything());
+    boolean needed =
+        !(RequestKind.of(purpose) == RequestKind.DOCUMENT && key.record().signsAnything());
     return new ToBeSigned(
         name,
         purpose,

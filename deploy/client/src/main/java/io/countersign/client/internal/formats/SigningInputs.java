@@ -4,6 +4,7 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -32,7 +33,7 @@ public final class SigningInputs {
       return Optional.empty();
     }
     Optional<byte[]> bytes = content.map(Octets::toByteArray);
-    if (bytes.isPresent() && request.purpose().equals(Purposes.LICENCE)) {
+    if (bytes.isPresent() && RequestKind.of(request) == RequestKind.LICENCE) {
       String stated = Statement.ofSigningInput(bytes.get()).sha256();
       return stated.equals(DocumentDigests.hash("SHA-256", document).hex())
           ? Optional.of(Purposes.LICENCE)

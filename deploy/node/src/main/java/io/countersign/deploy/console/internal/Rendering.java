@@ -11,13 +11,13 @@ import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
-import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -106,7 +106,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
           .map(slot -> entry(ring, mandate, slot, full))
           .orElseGet(() -> MandateReview.of(ring, mandate, Set.of(), full));
     }
-    return request.purpose().equals(ContentKind.CRL.purpose())
+    return RequestKind.of(request) == RequestKind.CRL
         ? CrlReview.of(ring, request, content, posted.optionalBytes("previous"), full)
         : Review.of(ring, request, content, full);
   }

@@ -34,7 +34,8 @@ public record ApprovalProgress(List<Member> approved, List<Member> refused, List
             .map(Ring.Agent::name)
             .filter(name -> !approved.contains(name) && !refused.contains(name))
             .toList();
-    return new ApprovalProgress(members(ring, approved), members(ring, refused), members(ring, awaited));
+    return new ApprovalProgress(
+        members(ring, approved), members(ring, refused), members(ring, awaited));
   }
 
   public List<String> lines() {
