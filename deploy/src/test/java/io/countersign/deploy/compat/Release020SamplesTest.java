@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.admin.internal.backup.StoredRestore;
+import io.countersign.admin.internal.install.VersionedDirectory;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.CardAgreement;
 import io.countersign.agent.internal.CardLocation;
@@ -45,7 +46,6 @@ import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.journal.JournalArchive;
 import io.countersign.coordinator.journal.internal.OfflineActorSystem;
 import io.countersign.deploy.ceremony.PlanFile;
-import io.countersign.deploy.cli.internal.install.VersionedDirectory;
 import io.countersign.deploy.cli.internal.member.StoredJoins;
 import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.HeldLocation;

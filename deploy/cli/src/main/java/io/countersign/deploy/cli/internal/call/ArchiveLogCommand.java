@@ -1,21 +1,11 @@
 package io.countersign.deploy.cli.internal.call;
 
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.internal.service.ArchivedLog;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.config.NodeConfigReader;
-import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.node.LogOwners;
-import io.countersign.protocol.log.LogArchive;
-import io.countersign.protocol.log.LogDamaged;
-import io.countersign.service.internal.audit.Audit;
-import io.countersign.service.internal.audit.AuditSettings;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,23 +30,8 @@ public final class ArchiveLogCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    NodeConfig node = NodeConfigReader.read(place.config());
-    NodeConfig.ServicePart part = ServiceNodes.part(node);
-    OptionalInt waiting =
-        Audit.firstUnforwarded(node.log(), part.folder(), part.block("audit", AuditSettings::read));
-    Clock clock = Clock.systemUTC();
-    int moved;
-    try (NodeKeys keys = NodeKeys.open(NodeKeys.Sources.of(node), clock)) {
-      moved =
-          LogArchive.move(
-              node.log(),
-              LogOwners.of(node.node(), keys.identity()),
-              clock.instant(),
-              waiting.orElse(Integer.MAX_VALUE),
-              archive.toAbsolutePath());
-    } catch (LogDamaged e) {
-      throw new CommandFailure(ExitCode.INTEGRITY, "nothing was moved: " + e.getMessage());
-    }
+    ArchivedLog result = ArchivedLog.move(place.config(), archive);
+    int moved = result.moved();
     if (place.ring.json()) {
       Console.json(Map.of("moved", moved, "archive", archive.toString()));
     } else if (moved > 0) {
@@ -64,7 +39,7 @@ public final class ArchiveLogCommand implements Callable<Integer> {
     } else {
       Console.print(
           "nothing to move: the log keeps its first file, those that the service needs to start"
-              + (waiting.isPresent() ? ", and those that are not forwarded yet" : ""));
+              + (result.unforwarded() ? ", and those that are not forwarded yet" : ""));
     }
     return ExitCode.DONE.code();
   }

@@ -1,13 +1,11 @@
 package io.countersign.deploy.cli.internal.call;
 
 import io.countersign.admin.internal.member.LocalService;
+import io.countersign.admin.internal.service.ServiceNodes;
 import io.countersign.client.service.ServiceClient;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.config.NodeConfigReader;
-import io.countersign.deploy.web.internal.WebCertificate;
 import io.countersign.service.internal.policy.ExamplePolicy;
 import java.io.IOException;
 import java.net.URI;
@@ -71,7 +69,7 @@ final class CallerOptions {
     if (servers != null) {
       servers.forEach(builder::server);
     } else {
-      local(builder, ring);
+      ServiceNodes.addLocal(builder, ring.folder());
       Path generated = LocalService.passwordFile(ring.folder());
       if (name == null && certificate == null && Files.exists(generated)) {
         name = ExamplePolicy.USER;
@@ -92,26 +90,5 @@ final class CallerOptions {
     } finally {
       Arrays.fill(password, '\0');
     }
-  }
-
-  private static void local(ServiceClient.Builder builder, RingOptions ring) throws IOException {
-    List<Path> configs = ServiceNodes.configs(ring.folder(), "--service URL");
-    if (configs.size() > 1) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "the ring has several services here: name those of one domain with --service URL");
-    }
-    NodeConfig node = NodeConfigReader.read(configs.get(0));
-    NodeConfig.ServicePart service = ServiceNodes.part(node);
-    Path shown =
-        service
-            .tls()
-            .map(NodeConfig.PemFiles::certificate)
-            .orElse(service.folder().resolve(WebCertificate.GENERATED));
-    if (Files.notExists(shown)) {
-      throw new CommandFailure(
-          ExitCode.REMOTE, "the service has not started yet: start it with countersign up");
-    }
-    builder.server(service.url().orElse(URI.create("https://" + node.listen()))).trust(shown);
   }
 }

@@ -1,13 +1,12 @@
 package io.countersign.deploy.cli.internal.call;
 
+import io.countersign.admin.internal.service.LocalUsers;
+import io.countersign.admin.internal.service.ServiceNodes;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.config.NodeConfigReader;
-import io.countersign.service.internal.logon.LogonConfig;
-import io.countersign.service.internal.logon.UserFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +32,6 @@ import picocli.CommandLine.Parameters;
     subcommands = {UserCommands.Add.class, UserCommands.Remove.class, UserCommands.Listing.class},
     mixinStandardHelpOptions = true)
 public final class UserCommands {
-  private static final String PREFIX = "local:";
   private static final String EXITS = "Exit codes: 0 done; 1 local error.";
 
   /** The options that find a service on this machine. */
@@ -55,31 +53,18 @@ public final class UserCommands {
       return configs.get(0);
     }
 
-    Path usersFile() throws IOException {
-      Path chosen = config();
-      return ServiceNodes.part(NodeConfigReader.read(chosen))
-          .block("logon", LogonConfig::read)
-          .usersFile()
-          .orElseThrow(
-              () ->
-                  new CommandFailure(
-                      ExitCode.LOCAL,
-                      "this service has no local users: set service.logon.local.users-file in "
-                          + chosen));
+    LocalUsers users() throws IOException {
+      return LocalUsers.of(config());
     }
 
     int report(String name, String result, String more) {
       if (ring.json()) {
-        Console.json(Map.of("name", PREFIX + name, "result", result));
+        Console.json(Map.of("name", LocalUsers.logonName(name), "result", result));
       } else {
-        Console.print(result + " " + PREFIX + name + more);
+        Console.print(result + " " + LocalUsers.logonName(name) + more);
       }
       return ExitCode.DONE.code();
     }
-  }
-
-  private static String bare(String name) {
-    return name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : name;
   }
 
   @Command(
@@ -114,10 +99,9 @@ public final class UserCommands {
 
     @Override
     public Integer call() throws IOException {
-      Path file = place.usersFile();
-      if (!force && UserFile.read(file).containsKey(bare(name))) {
-        throw new CommandFailure(
-            ExitCode.LOCAL, name + " exists: add --force to replace their password and groups");
+      LocalUsers users = place.users();
+      if (!force) {
+        users.requireAbsent(name);
       }
       boolean script = place.ring.isNonInteractive();
       char[] password = Passwords.read(passwordFile, "New password", script);
@@ -127,8 +111,8 @@ public final class UserCommands {
         if (!Arrays.equals(password, again)) {
           throw new CommandFailure(ExitCode.LOCAL, "the two passwords differ; nothing was changed");
         }
-        boolean added = UserFile.put(file, bare(name), password, Set.copyOf(groups));
-        return place.report(bare(name), added ? "added" : "replaced", "");
+        boolean added = users.put(name, password, Set.copyOf(groups));
+        return place.report(name, added ? "added" : "replaced", "");
       } finally {
         Arrays.fill(password, '\0');
         Arrays.fill(again, '\0');
@@ -154,16 +138,8 @@ public final class UserCommands {
 
     @Override
     public Integer call() throws IOException {
-      Path file = place.usersFile();
-      if (!UserFile.read(file).containsKey(bare(name))) {
-        throw new CommandFailure(
-            ExitCode.LOCAL, "there is no user " + name + ": see countersign service user list");
-      }
-      confirmation.require(
-          List.of(PREFIX + bare(name) + " will no longer be able to log on at this node"),
-          place.ring.isNonInteractive());
-      UserFile.remove(file, bare(name));
-      return place.report(bare(name), "removed", "; their tokens stay valid until they expire");
+      place.users().remove(name, confirmation.listener(place.ring.isNonInteractive()));
+      return place.report(name, "removed", "; their tokens stay valid until they expire");
     }
   }
 
@@ -178,15 +154,9 @@ public final class UserCommands {
   static final class Listing implements Callable<Integer> {
     @Mixin private Place place = new Place();
 
-    record Row(String name, List<String> groups) {}
-
     @Override
     public Integer call() throws IOException {
-      List<Row> rows = new ArrayList<>();
-      UserFile.read(place.usersFile())
-          .forEach(
-              (name, user) ->
-                  rows.add(new Row(PREFIX + name, user.groups().stream().sorted().toList())));
+      List<LocalUsers.User> rows = place.users().list();
       if (place.ring.json()) {
         Console.json(Map.of("users", rows));
       } else {

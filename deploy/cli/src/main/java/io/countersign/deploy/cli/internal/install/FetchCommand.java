@@ -1,34 +1,17 @@
 package io.countersign.deploy.cli.internal.install;
 
-import io.countersign.admin.internal.install.Unpacker;
+import io.countersign.admin.internal.install.FetchSource;
+import io.countersign.admin.internal.install.Fetcher;
 import io.countersign.client.internal.link.JoseSuite;
-import io.countersign.client.internal.link.PartialBundle;
-import io.countersign.client.internal.link.Terminal;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
-import io.countersign.deploy.config.internal.TextFile;
-import io.countersign.deploy.web.internal.PemIdentity;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.internal.licence.Bundle;
-import io.countersign.protocol.internal.licence.Licence;
-import io.countersign.protocol.internal.licence.Trust;
-import io.countersign.protocol.internal.link.LinkException;
-import io.countersign.protocol.internal.link.Suite;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
-import java.time.Clock;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -117,18 +100,6 @@ public final class FetchCommand implements Callable<Integer> {
 
   @Mixin private Stages.Options progress = new Stages.Options();
 
-  /**
-   * @param latest true if a latest statement was checked
-   * @param changed false if that version was installed already
-   */
-  private record Fetched(
-      String product,
-      String version,
-      String sha256,
-      String path,
-      boolean latest,
-      boolean changed) {}
-
   @Override
   public Integer call() throws IOException {
     require(
@@ -139,16 +110,14 @@ public final class FetchCommand implements Callable<Integer> {
         "--delivery takes neither --suite nor --ticket");
     require(into == null || output == null, "give only one of --into and --output");
     require((key == null) == (certificate == null), "give --key and --cert together");
-    if (into != null
-        && Files.exists(into.resolve("current"))
-        && Suite.byId(suite).filter(Suite::anonymous).isPresent()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "an anonymous suite never updates an installation: give --key, --cert and another suite");
+    FetchSource source =
+        new FetchSource(from, delivery, mirror, trust, key, certificate, suite, ticket);
+    Fetcher.Fetched fetched;
+    try (Stages stages = progress.open()) {
+      Fetcher fetcher = new Fetcher(source, product, listener(stages));
+      fetched = into == null ? fetcher.toBundle(output) : fetcher.install(into);
+      stages.finish();
     }
-    Fetched fetched =
-        withGrant(
-            (grant, stages) -> into == null ? write(grant, stages) : install(grant, into, stages));
     if (format == RingOptions.Format.json) {
       Console.json(fetched);
     } else {
@@ -167,147 +136,35 @@ public final class FetchCommand implements Callable<Integer> {
   public static void fetchPackage(
       URI from, String product, Path trust, Path key, Path certificate, Path file)
       throws IOException {
-    FetchCommand fetch = new FetchCommand();
-    fetch.from = from;
-    fetch.product = product;
-    fetch.trust = trust;
-    fetch.key = key;
-    fetch.certificate = certificate;
-    Path part = file.resolveSibling(file.getFileName() + ".part");
-    fetch.withGrant(
-        (grant, stages) -> {
-          fetch.download(grant, part, stages);
-          try (Bundle bundle = Bundle.open(part);
-              OutputStream out = Files.newOutputStream(file)) {
-            bundle.copyPackage(grant.licence(), out);
-          }
-          Files.delete(part);
-          return fetch.fetched(grant, file, true);
-        });
-  }
-
-  private interface Use {
-    Fetched of(Terminal.Grant grant, Stages stages) throws IOException;
-  }
-
-  private Fetched withGrant(Use use) throws IOException {
-    try (Stages stages = progress.open()) {
-      Fetched fetched = use.of(grant(), stages);
+    try (Stages stages = new Stages.Options().open()) {
+      new Fetcher(FetchSource.of(from, trust, key, certificate), product, listener(stages))
+          .toPackage(file);
       stages.finish();
-      return fetched;
-    } catch (LinkException e) {
-      boolean refused = e.check().matches("link:(recipient|expired|certificate|ticket|time)");
-      throw new CommandFailure(
-          refused ? ExitCode.REFUSED : ExitCode.INTEGRITY, String.valueOf(e.getMessage()));
-    } catch (EvidenceException e) {
-      throw InstallCommand.failure(e, trust.toString());
     }
   }
 
-  private Terminal.Grant grant() throws IOException {
-    Terminal.Identity identity = null;
-    if (key != null && certificate != null) {
-      KeyStore.PrivateKeyEntry own = PemIdentity.read(certificate, key);
-      identity =
-          new Terminal.Identity(
-              own.getPrivateKey(), List.of((X509Certificate[]) own.getCertificateChain()));
-    }
-    Terminal terminal = new Terminal(Trust.read(trust), identity, Clock.systemUTC());
-    return delivery == null
-        ? terminal.ask(Objects.requireNonNull(from), product, suite, ticket)
-        : terminal.open(TextFile.line(delivery, Terminal.MAX_MESSAGE), product);
-  }
+  private static Fetcher.StageListener listener(Stages stages) {
+    return new Fetcher.StageListener() {
+      @Override
+      public void progress(String line) {
+        Console.say(line);
+      }
 
-  private Fetched write(Terminal.Grant grant, Stages stages) throws IOException {
-    Path file =
-        output == null ? Path.of(product + "-" + grant.licence().version() + ".bundle") : output;
-    require(!Files.exists(file), file + " exists already: remove it, or name another with -o");
-    Path part = file.resolveSibling(file.getFileName() + ".part");
-    download(grant, part, stages);
-    Files.move(part, file);
-    return fetched(grant, file, true);
-  }
+      @Override
+      public void begin(String title) {
+        stages.begin(title);
+      }
 
-  private Fetched install(Terminal.Grant grant, Path folder, Stages stages) throws IOException {
-    Licence licence = grant.licence();
-    try (VersionedDirectory directory =
-        VersionedDirectory.open(
-            folder, () -> Console.say("waiting for another installation into " + folder))) {
-      Path part = folder.resolve("fetch.part");
-      Installation.Result result =
-          Installation.install(
-              directory,
-              out -> {
-                var version =
-                    new VersionedDirectory.Version(licence.version().text(), licence.sha256());
-                if (Files.exists(directory.path(version))) {
-                  return;
-                }
-                download(grant, part, stages);
-                stages.begin("installing");
-                try (Bundle bundle = Bundle.open(part)) {
-                  bundle.copyPackage(licence, out);
-                }
-              },
-              licence,
-              grant.latest().orElse(null),
-              Unpacker.Limits.forPackage(licence.size()));
-      Files.deleteIfExists(part);
-      return fetched(grant, folder.resolve("current"), result.changed());
-    }
-  }
-
-  private void download(Terminal.Grant grant, Path part, Stages stages) throws IOException {
-    URI source =
-        mirror == null
-            ? URI.create(String.valueOf(from).replaceFirst("/*$", Terminal.MIRROR))
-            : mirror;
-    PartialBundle.complete(part, grant, source, new Progress(grant.licence(), stages));
-  }
-
-  private Fetched fetched(Terminal.Grant grant, Path path, boolean changed) {
-    Licence licence = grant.licence();
-    return new Fetched(
-        product,
-        licence.version().text(),
-        licence.sha256(),
-        path.toString(),
-        grant.latest().isPresent(),
-        changed);
+      @Override
+      public void detail(String line) {
+        stages.detail(line);
+      }
+    };
   }
 
   private static void require(boolean holds, String message) {
     if (!holds) {
       throw new CommandFailure(ExitCode.LOCAL, message);
-    }
-  }
-
-  /** Reports the start of a download, and each further percent. */
-  private static final class Progress implements LongConsumer {
-    private final Licence licence;
-    private final Stages stages;
-    private long shown = -1;
-
-    Progress(Licence licence, Stages stages) {
-      this.licence = licence;
-      this.stages = stages;
-    }
-
-    @Override
-    public void accept(long done) {
-      long percent = done * 100 / licence.size();
-      if (shown < 0) {
-        stages.begin(
-            "fetching %s %s, %d bytes%s"
-                .formatted(
-                    licence.product(),
-                    licence.version(),
-                    licence.size(),
-                    done == 0 ? "" : ", resuming at " + done));
-      } else if (percent > shown) {
-        stages.detail("%d%%, %d MiB".formatted(percent, done >> 20));
-      }
-      shown = percent;
     }
   }
 }

@@ -1,21 +1,15 @@
 package io.countersign.deploy.cli.internal.install;
 
 import io.countersign.admin.internal.file.DocumentSource;
-import io.countersign.admin.internal.install.Unpacker;
+import io.countersign.admin.internal.install.BundleInstaller;
+import io.countersign.admin.internal.install.Installation;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.internal.licence.Bundle;
-import io.countersign.protocol.internal.licence.Latest;
-import io.countersign.protocol.internal.licence.Licence;
-import io.countersign.protocol.internal.licence.Licences;
-import io.countersign.protocol.internal.licence.Trust;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Clock;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -88,12 +82,7 @@ public final class InstallCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     require(!into.toString().isEmpty(), "--into is empty: name a directory");
-    Installation.Result result;
-    try {
-      result = back ? goBack() : install();
-    } catch (EvidenceException e) {
-      throw failure(e, String.valueOf(trustFile));
-    }
+    Installation.Result result = back ? goBack() : install();
     if (format == RingOptions.Format.json) {
       Console.json(result);
     } else {
@@ -109,57 +98,18 @@ public final class InstallCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  /** Gives a failed check of a licence its exit code. */
-  static RuntimeException failure(EvidenceException e, String trustFile) {
-    return switch (e.check()) {
-      case "licence:expired",
-          "licence:early",
-          "licence:recipient",
-          "licence:product",
-          "licence:older",
-          "licence:latest" ->
-          new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()));
-      case "licence:trust" -> new CommandFailure(ExitCode.LOCAL, trustFile + ": " + e.getMessage());
-      default -> e;
-    };
-  }
-
   private Installation.Result install() throws IOException {
     if (bundleFile == null || trustFile == null) {
       throw new CommandFailure(ExitCode.LOCAL, "name a BUNDLE and --trust FILE, or give --back");
     }
     require(maxUnpacked == null || maxUnpacked > 0, "--max-unpacked must be at least 1");
-    Trust trust = Trust.read(DocumentSource.filePath(trustFile));
-    try (Bundle bundle = Bundle.open(new DocumentSource(bundleFile).open())) {
-      Instant now = Instant.now();
-      Licence licence = Licences.verify(bundle.licence(), trust, serial, now);
-      Latest latest = latestFile == null ? null : latest(latestFile, trust, now);
-      Unpacker.Limits limits = Unpacker.Limits.forPackage(licence.size());
-      if (maxUnpacked != null) {
-        limits = new Unpacker.Limits(maxUnpacked.longValue() << 20, limits.entries());
-      }
-      try (VersionedDirectory directory = open()) {
-        return Installation.install(
-            directory, out -> bundle.copyPackage(licence, out), licence, latest, limits);
-      }
-    }
-  }
-
-  private static Latest latest(String file, Trust trust, Instant now) throws IOException {
-    return Licences.verifyLatest(Licences.read(DocumentSource.filePath(file)), trust, now);
+    return new BundleInstaller(trustFile, into, serial, maxUnpacked, Console::say)
+        .install(new DocumentSource(bundleFile), latestFile, Clock.systemUTC());
   }
 
   private Installation.Result goBack() throws IOException {
     require(bundleFile == null && latestFile == null, "--back takes no BUNDLE and no --latest");
-    require(Files.exists(into.resolve("current")), "nothing is installed in " + into);
-    try (VersionedDirectory directory = open()) {
-      return Installation.goBack(directory);
-    }
-  }
-
-  private VersionedDirectory open() throws IOException {
-    return VersionedDirectory.open(
-        into, () -> Console.say("waiting for another installation into " + into));
+    return Installation.goBack(into, Console::say);
   }
 
   private static void require(boolean holds, String message) {

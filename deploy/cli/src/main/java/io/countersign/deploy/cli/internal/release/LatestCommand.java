@@ -2,28 +2,19 @@ package io.countersign.deploy.cli.internal.release;
 
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.release.Licensing;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.licence.Bundle;
 import io.countersign.protocol.internal.licence.Latest;
-import io.countersign.protocol.internal.licence.Licence;
-import io.countersign.protocol.internal.licence.Licences;
-import io.countersign.protocol.internal.licence.Statement;
-import io.countersign.protocol.internal.licence.Trust;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,7 +29,7 @@ import picocli.CommandLine.ParentCommand;
       "A terminal that demands this statement refuses older bundles, and notices a mirror that"
           + " withholds updates. Run the command again before the statement expires.",
       "Example: countersign release latest meter.tar.gz.bundle --until 7d",
-      StatementJob.EXITS
+      Statements.EXITS
     },
     mixinStandardHelpOptions = true)
 final class LatestCommand implements Callable<Integer> {
@@ -71,37 +62,21 @@ final class LatestCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     parent.requireNoArguments();
-    Instant end = StatementJob.end(until);
+    Instant end = Statements.end(until);
     Path path = DocumentSource.filePath(file);
     try (Bundle bundle = Bundle.open(path);
         Session session = Session.current(options.existing(), Console::say)) {
       ExpiryNotice.print(session, options.existing());
-      Ring.KeySet signer = key.one(session);
-      Trust own = TrustCommand.trust(session, new LicenceKeyOption(), List.of());
-      Licence licence = Licences.verifyForAnyRecipient(bundle.licence(), own, Instant.now());
-      Latest latest = StatementJob.fromOptions(() -> Latest.of(licence, Instant.now(), end));
+      Licensing licensing = new Licensing(session, key.keys().one(session), until);
+      Latest latest = licensing.draftLatest(bundle, end);
       OutputFile target =
           OutputFile.of(
                   output.isEmpty() ? OutputFile.derived(latest.product() + ".latest") : output,
                   OutputFile.Existing.forced(force),
                   CommandInputs.of(options, path))
               .apartFromJson(options.json());
-      Predicate<Octets> replaced = content -> supersedes(latest, content);
-      target.requireReplaceable(replaced);
-      StatementJob.Delivery delivery =
-          jws -> target.write(Octets.of(jws.getBytes(StandardCharsets.US_ASCII)), replaced);
-      return new StatementJob(signer, latest, until, delivery)
-          .report(session, request, target, "statement", options.json());
-    }
-  }
-
-  static boolean supersedes(Latest latest, Octets content) {
-    try {
-      return Statement.unverified(Licences.text(content.toByteArray())) instanceof Latest former
-          && former.product().equals(latest.product())
-          && !latest.version().isOlderThan(former.version());
-    } catch (EvidenceException other) {
-      return false;
+      return Statements.report(
+          licensing.latest(latest, target), session, request, target, "statement", options.json());
     }
   }
 }

@@ -3,10 +3,11 @@ package io.countersign.deploy.cli.internal.release;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.InputFile;
 import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.admin.internal.release.PackageCheck;
+import io.countersign.admin.internal.release.Licensing;
+import io.countersign.admin.internal.release.StatementJob;
+import io.countersign.admin.internal.release.Terms;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.sign.JobSigning;
-import io.countersign.client.internal.DocumentDigests;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
@@ -14,21 +15,11 @@ import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.internal.licence.Bundle;
-import io.countersign.protocol.internal.licence.Licence;
-import io.countersign.protocol.internal.licence.Version;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,7 +36,7 @@ import picocli.CommandLine.Spec;
           + " install'. A package that 'install' would refuse is refused before anyone is asked."
           + " The ring needs a key of purpose licence. See docs/releases.md.",
       "Example: countersign release meter.tar.gz --product meter --version 2.1 --until 90d",
-      StatementJob.EXITS
+      Statements.EXITS
     },
     subcommands = {LatestCommand.class, TrustCommand.class})
 public final class ReleaseCommand implements Callable<Integer> {
@@ -110,7 +101,7 @@ public final class ReleaseCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--to is empty: give a serial, or leave it out for all terminals");
     }
-    Instant end = StatementJob.end(until);
+    Instant end = Statements.end(until);
     DocumentSource source = new DocumentSource(file);
     OutputFile target =
         OutputFile.of(
@@ -124,11 +115,11 @@ public final class ReleaseCommand implements Callable<Integer> {
     try (Session session = Session.current(options.existing(), Console::say);
         InputFile input = InputFile.of(source)) {
       ExpiryNotice.print(session, options.existing());
-      Ring.KeySet signer = key.one(session);
-      Licence licence = licence(session.ring().name(), input.path(), end);
-      PackageCheck.run(input.path(), product).forEach(Console::say);
-      return new StatementJob(signer, licence, until, jws -> write(jws, input.path(), target))
-          .report(session, request, target, "bundle", options.json());
+      Terms terms = new Terms(product, version, end, recipient.orElse(""));
+      StatementJob job =
+          new Licensing(session, key.keys().one(session), until)
+              .licence(input.path(), terms, target);
+      return Statements.report(job, session, request, target, "bundle", options.json());
     }
   }
 
@@ -138,45 +129,6 @@ public final class ReleaseCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "put all options after 'latest' or 'trust'; write a package of that name as ./NAME");
-    }
-  }
-
-  private Licence licence(String issuer, Path input, Instant end) throws IOException {
-    long size = Files.size(input);
-    Function<String, Licence> withHash =
-        sha256 ->
-            Licence.of(
-                issuer,
-                product,
-                new Version(version),
-                sha256,
-                size,
-                Instant.now(),
-                end,
-                recipient.orElse(""));
-    // A wrong option or size is reported before a large file is read.
-    Licence unused = StatementJob.fromOptions(() -> withHash.apply("0".repeat(64)));
-    return withHash.apply(DocumentDigests.hash("SHA-256", input).hex());
-  }
-
-  private static void write(String jws, Path input, OutputFile target)
-      throws IOException, InterruptedException {
-    boolean writtenBefore =
-        !target.isForced()
-            && target
-                .content()
-                .filter(
-                    head ->
-                        new String(head.toByteArray(), StandardCharsets.ISO_8859_1).contains(jws))
-                .isPresent();
-    if (!writtenBefore) {
-      target.writeStaged(
-          staged -> {
-            try (InputStream in = Files.newInputStream(input);
-                OutputStream out = Files.newOutputStream(staged)) {
-              Bundle.write(jws, in, out);
-            }
-          });
     }
   }
 }

@@ -59,7 +59,7 @@ final class TrustCommand implements Callable<Integer> {
                 CommandInputs.of(options))
             .apartFromJson(options.json());
     try (Session session = Session.current(options.existing(), Console::say)) {
-      Trust trust = trust(session, key, products);
+      Trust trust = key.keys().trust(session, products);
       target.write(Octets.of(trust.encode().getBytes(StandardCharsets.UTF_8)));
       if (options.json()) {
         List<String> ids = trust.issuers().stream().map(one -> Trust.keyId(one.key())).toList();
@@ -69,16 +69,5 @@ final class TrustCommand implements Callable<Integer> {
       }
     }
     return ExitCode.DONE.code();
-  }
-
-  static Trust trust(Session session, LicenceKeyOption keys, List<String> products) {
-    String ring = session.ring().name();
-    return StatementJob.fromOptions(
-        () ->
-            new Trust(
-                keys.all(session).stream()
-                    .map(one -> new Trust.Issuer(one.publicKey(), ring, products))
-                    .toList(),
-                List.of()));
   }
 }

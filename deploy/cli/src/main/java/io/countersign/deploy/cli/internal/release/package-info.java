@@ -1,7 +1,6 @@
 /**
- * {@code countersign release}: {@link ReleaseCommand} licenses a package, {@link LatestCommand}
- * states that it is the newest, and {@link TrustCommand} writes the terminals' trust file. {@link
- * StatementJob} has the ring sign, with the key that {@link LicenceKeyOption} chooses.
+ * The commands that license a package, state that it is the newest, and write the terminals' trust
+ * file.
  */
 @NullMarked
 package io.countersign.deploy.cli.internal.release;

@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.service.ServiceHealth;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.service.ServiceHealth;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;

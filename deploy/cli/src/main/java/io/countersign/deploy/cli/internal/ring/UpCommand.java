@@ -6,6 +6,7 @@ import io.countersign.admin.internal.ring.OtherMachines;
 import io.countersign.admin.internal.ring.Readiness;
 import io.countersign.admin.internal.ring.RingStart;
 import io.countersign.admin.internal.ring.RingWarnings;
+import io.countersign.admin.internal.service.ServiceControl;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.CommandFailure;
@@ -13,9 +14,9 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.service.Unsealing;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.RingFolder;
@@ -162,7 +163,11 @@ public final class UpCommand implements Callable<Integer> {
     if (exit == ExitCode.DONE.code()) {
       Console.say(
           "asking the ring to unseal the new service; after each later start, run 'countersign service unseal'");
-      exit = Unsealing.run(step, LocalService.NODE, wait);
+      exit =
+          FailureHandler.exit(
+                  ServiceControl.unsealWhenUp(
+                      step.existing(), LocalService.NODE, wait, Console::say))
+              .code();
       local.introduction(options.ring().equals(RingOptions.DEFAULT_RING)).forEach(Console::say);
     }
     return exit;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.service;
 
+import io.countersign.admin.internal.service.OperatorClient;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -15,7 +16,7 @@ abstract class AdminCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ServiceTarget target = new ServiceTarget();
 
-  abstract ExitCode run(AdminClient service) throws IOException, InterruptedException;
+  abstract ExitCode run(OperatorClient service) throws IOException, InterruptedException;
 
   @Override
   public final Integer call() throws IOException, InterruptedException {

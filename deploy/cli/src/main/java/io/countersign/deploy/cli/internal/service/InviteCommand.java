@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.service;
 
+import io.countersign.admin.internal.service.OperatorClient;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -25,7 +26,7 @@ final class InviteCommand extends AdminCommand {
   private String name = "";
 
   @Override
-  ExitCode run(AdminClient service) throws InterruptedException {
+  ExitCode run(OperatorClient service) throws InterruptedException {
     confirmation.require(
         List.of("Any second factor and session that " + name + " has at this server will end."),
         options().isNonInteractive());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.service.OperatorClient;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -36,7 +37,7 @@ final class LabelCommands {
     private String label = "";
 
     @Override
-    ExitCode run(AdminClient service) throws InterruptedException {
+    ExitCode run(OperatorClient service) throws InterruptedException {
       List<Calls.Key> keys =
           service.get("keys", Calls.Keys.class).keys().stream()
               .filter(key -> label.isEmpty() || key.label().equals(label))
@@ -70,7 +71,7 @@ final class LabelCommands {
     private String label = "";
 
     @Override
-    ExitCode run(AdminClient service) throws InterruptedException {
+    ExitCode run(OperatorClient service) throws InterruptedException {
       Calls.Key key = service.post("rotate", new Calls.Rotate(label), Calls.Key.class);
       return print(key, current(key));
     }
@@ -103,7 +104,7 @@ final class LabelCommands {
     private String out = OutputFile.STANDARD_OUTPUT;
 
     @Override
-    ExitCode run(AdminClient service) throws IOException, InterruptedException {
+    ExitCode run(OperatorClient service) throws IOException, InterruptedException {
       OutputFile file = OutputFile.of(out, OutputFile.Existing.forced(false), List.of());
       String recipient =
           to == null ? "" : Octets.of(PublicKeyFile.readRecipient(to).getEncoded()).sha256().hex();
@@ -122,7 +123,7 @@ final class LabelCommands {
       description = "Print the public JWK to which imports are encrypted.")
   static final class ImportKey extends AdminCommand {
     @Override
-    ExitCode run(AdminClient service) throws InterruptedException {
+    ExitCode run(OperatorClient service) throws InterruptedException {
       Console.json(service.get("import-key", Map.class));
       return ExitCode.DONE;
     }
@@ -144,7 +145,7 @@ final class LabelCommands {
     private Path file = Path.of("");
 
     @Override
-    ExitCode run(AdminClient service) throws IOException, InterruptedException {
+    ExitCode run(OperatorClient service) throws IOException, InterruptedException {
       Calls.Import given = new Calls.Import(label, TextFile.line(file, MAX_BYTES));
       confirmation.require(
           List.of("New data under " + label + " will use a key that is also known elsewhere."),

@@ -3,18 +3,13 @@ package io.countersign.deploy.cli.internal.service;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.client.internal.StagedFile;
+import io.countersign.admin.internal.service.OperatorClient;
+import io.countersign.admin.internal.service.Publisher;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.web.internal.PemIdentity;
-import io.countersign.protocol.internal.licence.Trust;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.admin.ReleaseActs;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateEncodingException;
-import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -36,13 +31,8 @@ final class LinkCommands {
     private Path file = Path.of("");
 
     @Override
-    ExitCode run(AdminClient service) throws IOException, InterruptedException {
-      List<Trust.Issuer> issuers = Trust.read(file).issuers();
-      var link = service.post("link-keys", Map.of(), ReleaseActs.PublicKeys.class);
-      try (StagedFile staged = StagedFile.beside(file)) {
-        Files.writeString(staged.path(), new Trust(issuers, link.keys()).encode());
-        staged.replace();
-      }
+    ExitCode run(OperatorClient service) throws IOException, InterruptedException {
+      Publisher.addLinkKeys(service, file);
       return print(
           Map.of("file", file.toString()), List.of(file + " now has the service's link keys"));
     }
@@ -72,26 +62,13 @@ final class LinkCommands {
     private String out = OutputFile.STANDARD_OUTPUT;
 
     @Override
-    ExitCode run(AdminClient service) throws IOException, InterruptedException {
+    ExitCode run(OperatorClient service) throws IOException, InterruptedException {
       OutputFile file = OutputFile.of(out, OutputFile.Existing.forced(false), List.of());
-      var recipient = new ReleaseActs.Recipient(product, chain());
-      ReleaseActs.Sealed sealed = service.post("deliver", recipient, ReleaseActs.Sealed.class);
+      ReleaseActs.Sealed sealed = Publisher.deliver(service, product, to);
       if (!(options().json() && file.isStandardOutput())) {
         file.writePrivately(Octets.of(sealed.jwe().getBytes(US_ASCII)));
       }
       return print(sealed, file.isStandardOutput() ? List.of() : List.of("wrote " + out));
-    }
-
-    private List<Octets> chain() throws IOException {
-      List<Octets> chain = new ArrayList<>();
-      for (X509Certificate certificate : PemIdentity.certificates(to)) {
-        try {
-          chain.add(Octets.of(certificate.getEncoded()));
-        } catch (CertificateEncodingException e) {
-          throw new IOException(to + " holds a damaged certificate: take another copy", e);
-        }
-      }
-      return chain;
     }
   }
 }

@@ -1,25 +1,12 @@
 package io.countersign.deploy.cli.internal.service;
 
-import io.countersign.admin.internal.policy.Names;
-import io.countersign.client.internal.StagedFile;
-import io.countersign.client.internal.link.Delivery;
-import io.countersign.client.internal.link.Pieces;
-import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.admin.internal.service.OperatorClient;
+import io.countersign.admin.internal.service.Publisher;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.internal.licence.Bundle;
-import io.countersign.protocol.internal.licence.Licence;
-import io.countersign.protocol.internal.licence.Licences;
-import io.countersign.protocol.internal.licence.Statement;
-import io.countersign.service.internal.admin.ReleaseActs;
-import io.countersign.service.internal.link.Catalogue;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -55,58 +42,14 @@ final class PublishCommand extends AdminCommand {
               + " it is on this machine).")
   private @Nullable Path mirror;
 
-  private record Published(String product, String version, String file, boolean latest) {}
-
   @Override
-  ExitCode run(AdminClient service) throws IOException, InterruptedException {
-    String latest = latestFile == null ? "" : Licences.read(latestFile);
-    if (bundleFile == null) {
-      if (latest.isEmpty()) {
-        throw Names.mistake("name a BUNDLE, a statement with --latest, or both");
-      }
-      Statement statement = Statement.unverified(latest);
-      return publish(service, new ReleaseActs.Release(statement.product(), "", latest), "");
-    }
-    Path folder = mirror == null ? ownMirror(service) : mirror;
-    try (Bundle bundle = Bundle.open(bundleFile)) {
-      if (!(Statement.unverified(bundle.licence()) instanceof Licence licence)) {
-        throw Names.mistake(bundleFile + " holds no licence: make it with 'countersign release'");
-      }
-      var release = new ReleaseActs.Release(licence.product(), bundle.licence(), latest);
-      Catalogue.Encrypted form = service.post("prepare", release, Catalogue.Encrypted.class);
-      if (!Delivery.FILE.matcher(form.file()).matches()) {
-        throw new CommandFailure(ExitCode.REMOTE, "the service names no valid file: update it");
-      }
-      Path file = Files.createDirectories(folder).resolve(form.file());
-      Console.say("encrypting %d bytes".formatted(licence.size()));
-      // The same package always gives the same file. Any other must not appear under this key.
-      try (StagedFile staged = StagedFile.beside(file)) {
-        Pieces pieces = new Pieces(Base64.getUrlDecoder().decode(form.key()));
-        try (OutputStream out = pieces.encrypting(Files.newOutputStream(staged.path()))) {
-          bundle.copyPackage(licence, out);
-        }
-        staged.replace();
-      }
-      return publish(service, release, file.toString());
-    }
-  }
-
-  private static Path ownMirror(AdminClient service) {
-    return service
-        .folder()
-        .orElseThrow(
-            () ->
-                Names.mistake("the service is not on this machine: name a directory with --mirror"))
-        .resolve("mirror");
-  }
-
-  private ExitCode publish(AdminClient service, ReleaseActs.Release release, String file)
-      throws InterruptedException {
-    service.post("publish", release, Map.class);
-    Statement what = Statement.unverified(file.isEmpty() ? release.latest() : release.licence());
-    String version = what.version().text();
+  ExitCode run(OperatorClient service) throws IOException, InterruptedException {
+    Publisher.Published what =
+        Publisher.publish(service, bundleFile, latestFile, mirror, Console::say);
+    String version = what.version();
+    String file = what.file();
     return print(
-        new Published(what.product(), version, file, !release.latest().isEmpty()),
+        what,
         List.of(
             file.isEmpty()
                 ? "published that %s %s is the latest".formatted(what.product(), version)

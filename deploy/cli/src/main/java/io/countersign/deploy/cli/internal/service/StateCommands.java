@@ -1,17 +1,19 @@
 package io.countersign.deploy.cli.internal.service;
 
+import io.countersign.admin.internal.service.OperatorClient;
+import io.countersign.admin.internal.service.ServiceControl;
+import io.countersign.client.internal.Deadline;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
-import io.countersign.service.internal.admin.Calls;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.keys.EngineStatus;
-import io.countersign.service.internal.node.State;
 import io.countersign.service.internal.node.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,8 +31,9 @@ final class StateCommands {
     return List.of(status.node() + " is " + state + more);
   }
 
-  private static Status act(AdminClient service, String act) throws InterruptedException {
-    return service.post(act, Map.of(), Calls.State.class).service();
+  private static ExitCode report(AdminCommand command, ServiceControl.Result result) {
+    report(command, result.status());
+    return FailureHandler.exit(result.outcome());
   }
 
   private static ExitCode report(AdminCommand command, Status status) {
@@ -47,8 +50,8 @@ final class StateCommands {
         description = "How long to wait before exit 4 (default: 5m; a bare number is seconds).")
     private Duration wait = Duration.ZERO;
 
-    long end() {
-      return System.nanoTime() + Duration.ofSeconds(Math.min(wait.toSeconds(), 1 << 30)).toNanos();
+    Deadline end() {
+      return Deadline.after(wait);
     }
   }
 
@@ -59,17 +62,10 @@ final class StateCommands {
         "Exits with 0 if it serves applications, and with 5 if it does not."
       })
   static final class Show extends AdminCommand {
-    private record Report(Status service, Audit.Trail audit, List<EngineStatus> engines) {}
-
     @Override
-    ExitCode run(AdminClient service) throws InterruptedException {
-      Calls.State state = service.get("state", Calls.State.class);
-      Status status = state.service();
-      boolean sealed = Unsealing.is(status, State.SEALED) || Unsealing.is(status, State.UNSEALING);
-      List<EngineStatus> engines =
-          sealed || !state.may().contains("engines")
-              ? List.of()
-              : service.get("engines", Calls.Engines.class).engines();
+    ExitCode run(OperatorClient service) throws InterruptedException {
+      ServiceControl.Report report = ServiceControl.report(service);
+      Status status = report.service();
       List<String> text = new ArrayList<>(line(status));
       text.add("  address  " + service.url());
       text.add("  domain   " + status.domain());
@@ -77,9 +73,9 @@ final class StateCommands {
       if (!status.request().isEmpty()) {
         text.add("  request  " + status.request());
       }
-      text.add("  audit    " + describe(state.audit()));
-      engines.forEach(engine -> text.add("  engine   " + describe(engine)));
-      print(new Report(status, state.audit(), engines), text);
+      text.add("  audit    " + describe(report.audit()));
+      report.engines().forEach(engine -> text.add("  engine   " + describe(engine)));
+      print(report, text);
       return status.ready() ? ExitCode.DONE : ExitCode.CANNOT_SUCCEED;
     }
 
@@ -121,10 +117,8 @@ final class StateCommands {
     @Mixin private Wait wait = new Wait();
 
     @Override
-    ExitCode run(AdminClient service) throws InterruptedException {
-      Status status = Unsealing.follow(service, wait.end());
-      report(this, status);
-      return Unsealing.exit(status);
+    ExitCode run(OperatorClient service) throws InterruptedException {
+      return report(this, ServiceControl.unseal(service, wait.end(), Console::say));
     }
   }
 
@@ -133,19 +127,19 @@ final class StateCommands {
     @Mixin private Confirmation confirmation = new Confirmation();
 
     @Override
-    ExitCode run(AdminClient service) throws InterruptedException {
+    ExitCode run(OperatorClient service) throws InterruptedException {
       confirmation.require(
           List.of("The service will refuse all calls until the ring's approvers unseal it."),
           options().isNonInteractive());
-      return report(this, act(service, "seal"));
+      return report(this, ServiceControl.seal(service));
     }
   }
 
   @Command(name = "start", description = "Let a stopped service serve applications again.")
   static final class Start extends AdminCommand {
     @Override
-    ExitCode run(AdminClient service) throws InterruptedException {
-      return report(this, act(service, "start"));
+    ExitCode run(OperatorClient service) throws InterruptedException {
+      return report(this, ServiceControl.start(service));
     }
   }
 
@@ -157,8 +151,8 @@ final class StateCommands {
       })
   static final class Stop extends AdminCommand {
     @Override
-    ExitCode run(AdminClient service) throws InterruptedException {
-      return report(this, act(service, "stop"));
+    ExitCode run(OperatorClient service) throws InterruptedException {
+      return report(this, ServiceControl.stop(service));
     }
   }
 
@@ -167,18 +161,8 @@ final class StateCommands {
     @Mixin private Wait wait = new Wait();
 
     @Override
-    ExitCode run(AdminClient service) throws InterruptedException {
-      long end = wait.end();
-      Status status = act(service, "quiesce");
-      while (Unsealing.is(status, State.QUIESCING) && System.nanoTime() - end < 0) {
-        Thread.sleep(Unsealing.PAUSE_MILLIS);
-        status = service.health();
-      }
-      report(this, status);
-      if (Unsealing.is(status, State.QUIESCING)) {
-        return ExitCode.PENDING;
-      }
-      return Unsealing.is(status, State.RUNNING) ? ExitCode.CANNOT_SUCCEED : ExitCode.DONE;
+    ExitCode run(OperatorClient service) throws InterruptedException {
+      return report(this, ServiceControl.quiesce(service, wait.end()));
     }
   }
 }

@@ -1,7 +1,4 @@
-/**
- * {@code countersign service}: the commands of a crypto service's operators. {@code ServiceTarget}
- * finds the service, and {@code AdminClient} calls it as the ring's requester.
- */
+/** The commands of a crypto service's operators. */
 @NullMarked
 package io.countersign.deploy.cli.internal.service;
 

@@ -4,7 +4,6 @@ import static io.countersign.deploy.cli.ExitCode.CANNOT_SUCCEED;
 import static io.countersign.deploy.cli.ExitCode.INTEGRITY;
 import static io.countersign.deploy.cli.ExitCode.LOCAL;
 import static io.countersign.deploy.cli.ExitCode.REFUSED;
-import static io.countersign.deploy.cli.internal.install.Archives.file;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +23,8 @@ import io.countersign.protocol.internal.licence.Trust;
 import io.countersign.protocol.internal.licence.Version;
 import io.countersign.protocol.thresholdrsa.InsecureExistingKeys;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.apache.commons.codec.digest.DigestUtils;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -104,9 +110,9 @@ class InstallCommandTest {
     refuses(INTEGRITY, "no bundle", Files.write(changed, two).toString());
     refuses(REFUSED, "expired", bundle(licence("pump", "2", two, -1, ""), two));
     refuses(REFUSED, "product valve", bundle(licence("valve", "2", two, 1, ""), two));
-    byte[] unsafe = Archives.tar(file("good", "x"), file("../bad", "x"));
+    byte[] unsafe = tar("x", "good", "../bad");
     refuses(REFUSED, "'..'", bundle(licence("pump", "2", unsafe, 1, ""), unsafe));
-    byte[] bomb = Archives.zip(file("zeros", "0".repeat((1 << 20) + 1)));
+    byte[] bomb = zipOfZeros((1 << 20) + 1);
     refuses(REFUSED, "limit", bundle(licence("pump", "2", bomb, 1, ""), bomb), "--max-unpacked=1");
     String personal = bundle(licence("pump", "2", two, 1, "SN-1"), two);
     refuses(REFUSED, "for terminal SN-1", personal, "--serial=SN-2");
@@ -159,7 +165,7 @@ class InstallCommandTest {
       assertThat(second.errorReader(UTF_8).lines().anyMatch(line -> line.startsWith("waiting")))
           .isTrue();
       assertThat(into.resolve("current/version")).hasContent("1");
-      assertThat(Archives.names(into)).anyMatch(name -> name.contains("staging"));
+      assertThat(installedFiles()).anyMatch(name -> name.contains("staging"));
 
       // Process.destroyForcibly would also close the pipe.
       first.toHandle().destroyForcibly();
@@ -172,7 +178,7 @@ class InstallCommandTest {
       started.forEach(Process::destroyForcibly);
     }
     assertVersions("3", "1");
-    assertThat(Archives.names(into)).noneMatch(name -> name.contains("staging"));
+    assertThat(installedFiles()).noneMatch(name -> name.contains("staging"));
   }
 
   /** The program's own main class is in a later module. */
@@ -206,12 +212,12 @@ class InstallCommandTest {
   }
 
   private void refuses(ExitCode exit, String cause, String... arguments) throws Exception {
-    List<String> before = Archives.names(into);
+    List<String> before = installedFiles();
     Throwable failure = catchThrowable(() -> install(arguments));
 
     assertThat(failure).hasMessageContaining(cause);
     assertThat(FailureHandler.exit(failure)).as(cause).isEqualTo(exit);
-    assertThat(Archives.names(into)).isEqualTo(before);
+    assertThat(installedFiles()).isEqualTo(before);
   }
 
   private void assertVersions(String current, String previous) {
@@ -220,7 +226,7 @@ class InstallCommandTest {
   }
 
   private static byte[] content(String version) throws Exception {
-    return Archives.tar(file("version", version));
+    return tar(version, "version");
   }
 
   private Instant day(int fromNow) {
@@ -263,5 +269,35 @@ class InstallCommandTest {
     return (RSAPublicKey)
         KeyFactory.getInstance("RSA")
             .generatePublic(new RSAPublicKeySpec(key.getModulus(), key.getPublicExponent()));
+  }
+
+  private static byte[] tar(String content, String... names) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (TarArchiveOutputStream out = new TarArchiveOutputStream(bytes)) {
+      for (String name : names) {
+        TarArchiveEntry entry = new TarArchiveEntry(name);
+        entry.setModTime(0);
+        entry.setSize(content.length());
+        out.putArchiveEntry(entry);
+        out.write(content.getBytes(UTF_8));
+        out.closeArchiveEntry();
+      }
+    }
+    return bytes.toByteArray();
+  }
+
+  private static byte[] zipOfZeros(int size) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ZipOutputStream out = new ZipOutputStream(bytes)) {
+      out.putNextEntry(new ZipEntry("zeros"));
+      out.write(new byte[size]);
+    }
+    return bytes.toByteArray();
+  }
+
+  private List<String> installedFiles() throws IOException {
+    try (Stream<Path> all = Files.walk(into)) {
+      return all.map(path -> into.relativize(path).toString()).sorted().toList();
+    }
   }
 }

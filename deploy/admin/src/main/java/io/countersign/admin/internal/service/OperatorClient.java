@@ -1,7 +1,7 @@
-package io.countersign.deploy.cli.internal.service;
+package io.countersign.admin.internal.service;
 
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.service.internal.admin.Calls;
@@ -18,8 +18,8 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
-/** Calls the operators' API of one server. Its failures are {@link CommandFailure}s. */
-final class AdminClient {
+/** A client of the operators' API of one server. Its failures are {@link AdminException}s. */
+public final class OperatorClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final int MAX_BYTES = 32 * 1024 * 1024;
 
@@ -29,7 +29,7 @@ final class AdminClient {
   private final Optional<Path> folder;
   private final HttpClient http;
 
-  AdminClient(URI url, Optional<Path> folder, SSLContext tls) {
+  OperatorClient(URI url, Optional<Path> folder, SSLContext tls) {
     this.url = url;
     this.folder = folder;
     this.http =
@@ -40,7 +40,7 @@ final class AdminClient {
             .build();
   }
 
-  URI url() {
+  public URI url() {
     return url;
   }
 
@@ -54,11 +54,11 @@ final class AdminClient {
     return send(HttpRequest.newBuilder(url.resolve("/v1/health")), Status.class);
   }
 
-  <T> T get(String name, Class<T> type) throws InterruptedException {
+  public <T> T get(String name, Class<T> type) throws InterruptedException {
     return send(HttpRequest.newBuilder(url.resolve(Calls.PREFIX + name)), type);
   }
 
-  <T> T post(String name, Object body, Class<T> type) throws InterruptedException {
+  public <T> T post(String name, Object body, Class<T> type) throws InterruptedException {
     return send(
         HttpRequest.newBuilder(url.resolve(Calls.PREFIX + name))
             .header("Content-Type", "application/json")
@@ -75,31 +75,31 @@ final class AdminClient {
         // The health of a sealed service has status 503, but is no problem document.
         if (response.headers().firstValue("Content-Type").orElse("").contains("problem")) {
           String detail = Json.readIgnoringUnknown("answer", body, Problem.class).detail();
-          throw new CommandFailure(exit(response.statusCode()), detail);
+          throw new AdminException(reason(response.statusCode()), detail);
         }
         return Json.readIgnoringUnknown("answer", body, type);
       }
     } catch (SSLException e) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           "TLS with %s failed (%s): name the service's certificate or its CA with --trust"
               .formatted(url, e.getMessage()));
     } catch (IOException e) {
-      throw new CommandFailure(
-          ExitCode.REMOTE,
+      throw new AdminException(
+          Reason.REMOTE,
           "the service at %s does not answer: check that its node runs".formatted(url));
     } catch (EvidenceException e) {
-      throw new CommandFailure(
-          ExitCode.REMOTE, url + " does not answer as a crypto service: check the address");
+      throw new AdminException(
+          Reason.REMOTE, url + " does not answer as a crypto service: check the address");
     }
   }
 
-  private static ExitCode exit(int status) {
+  private static Reason reason(int status) {
     return switch (status) {
-      case 400, 404, 413 -> ExitCode.LOCAL;
-      case 401, 403 -> ExitCode.REFUSED;
-      case 503 -> ExitCode.CANNOT_SUCCEED;
-      default -> ExitCode.REMOTE;
+      case 400, 404, 413 -> Reason.LOCAL;
+      case 401, 403 -> Reason.REFUSED;
+      case 503 -> Reason.CANNOT_SUCCEED;
+      default -> Reason.REMOTE;
     };
   }
 }

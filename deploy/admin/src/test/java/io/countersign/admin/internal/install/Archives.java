@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.install;
+package io.countersign.admin.internal.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.service;
+package io.countersign.admin.internal.service;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.session.Session;
@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Asks the crypto services of this machine, whose certificates are at hand, whether they serve. */
+/** The health of the crypto services of this machine, whose certificates are at hand. */
 public final class ServiceHealth {
   private ServiceHealth() {}
 
@@ -46,7 +46,7 @@ public final class ServiceHealth {
 
   private static Diagnosis of(RingFolder ring, String node) throws InterruptedException {
     try {
-      Status status = ServiceTarget.named(node).connect(ring).health();
+      Status status = ServiceLocator.named(node).connect(ring).health();
       return status.reason().isEmpty()
           ? finding(node, Verdict.GOOD, "serves applications")
           : finding(node, status.ready() ? Verdict.NOTE : Verdict.WRONG, status.reason());

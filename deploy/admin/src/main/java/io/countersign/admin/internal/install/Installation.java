@@ -1,14 +1,16 @@
-package io.countersign.deploy.cli.internal.install;
+package io.countersign.admin.internal.install;
 
-import io.countersign.admin.internal.install.Unpacker;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.install.VersionedDirectory.State;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.install.VersionedDirectory.State;
 import io.countersign.protocol.internal.licence.Latest;
 import io.countersign.protocol.internal.licence.Licence;
 import io.countersign.protocol.internal.licence.Licences;
 import io.countersign.protocol.internal.licence.Version;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,16 +24,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The highest version ever installed is always the current or the previous one, because only a
  * version at least as high replaces either.
  */
-final class Installation {
+public final class Installation {
   private static final String PRODUCT = "product";
   private static final String LATEST_ISSUED = "latestIssued";
 
   /**
-   * The directory's versions after a command.
+   * The directory's versions after a change.
    *
    * @param changed false if that version was current before
    */
-  record Result(
+  public record Result(
       String product,
       String version,
       String sha256,
@@ -53,13 +55,19 @@ final class Installation {
 
   private Installation() {}
 
+  static VersionedDirectory open(Path into, Listener listener) throws IOException {
+    return VersionedDirectory.open(
+        into, () -> listener.progress("waiting for another installation into " + into));
+  }
+
   /** Installs a package. The caller has verified the licence and the statement. */
   static Result install(
       VersionedDirectory directory,
       VersionedDirectory.CheckedSource source,
       Licence licence,
       @Nullable Latest latest,
-      Unpacker.Limits limits)
+      Unpacker.Limits limits,
+      Listener listener)
       throws IOException {
     Optional<State> before = directory.state();
     before.ifPresent(state -> requireSuccessor(state, licence));
@@ -70,14 +78,23 @@ final class Installation {
       notes.put(LATEST_ISSUED, Instant.ofEpochSecond(latest.issued()).toString());
     }
     var version = new VersionedDirectory.Version(licence.version().text(), licence.sha256());
-    directory.stage(version, source, licence.product(), limits);
+    directory.stage(version, source, licence.product(), limits, listener);
     return Result.of(
         directory.switchTo(version, notes),
         !before.map(State::current).equals(Optional.of(version)));
   }
 
   /** Returns to the previous version. Repeating it changes nothing. */
-  static Result goBack(VersionedDirectory directory) throws IOException {
+  public static Result goBack(Path into, Listener listener) throws IOException {
+    if (!Files.exists(into.resolve("current"))) {
+      throw new AdminException(Reason.LOCAL, "nothing is installed in " + into);
+    }
+    try (VersionedDirectory directory = open(into, listener)) {
+      return goBack(directory);
+    }
+  }
+
+  private static Result goBack(VersionedDirectory directory) throws IOException {
     State state = directory.state().orElse(null);
     if (state != null) {
       Result unchanged = Result.of(state, false);
@@ -94,8 +111,8 @@ final class Installation {
     Licences.requireNotOlder(licence, new Version(highest.name()));
     if (licence.version().text().equals(highest.name())
         && !licence.sha256().equals(highest.sha256())) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           "version %s was installed before with other bytes (SHA-256 %s): ask for a release with a higher version"
               .formatted(highest.name(), highest.sha256()));
     }
@@ -107,14 +124,14 @@ final class Installation {
       return;
     }
     if (latest == null) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           "this directory requires a latest statement, since it was given one before: add --latest FILE");
     }
     Instant issued = Instant.ofEpochSecond(latest.issued());
     if (issued.isBefore(Instant.parse(seen))) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw new AdminException(
+          Reason.REFUSED,
           "the latest statement of %s is older than the one of %s that was given before: get the current one"
               .formatted(issued, seen));
     }
@@ -123,8 +140,8 @@ final class Installation {
   private static String productOf(State state) {
     String product = state.notes().get(PRODUCT);
     if (product == null) {
-      throw new CommandFailure(
-          ExitCode.REFUSED, "'countersign install' did not fill this directory: name another");
+      throw new AdminException(
+          Reason.REFUSED, "'countersign install' did not fill this directory: name another");
     }
     return product;
   }

@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.release;
+package io.countersign.admin.internal.release;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,7 +13,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class LatestCommandTest {
+class LicensingTest {
   @Test
   void renewingReplacesAStatementHoweverItWasSaved() {
     String text =
@@ -25,9 +25,9 @@ class LatestCommandTest {
             text.getBytes(UTF_8),
             ("\ufeff" + text + " \r\n").getBytes(UTF_8),
             (text + "\r\n").getBytes(UTF_16))) {
-      assertThat(LatestCommand.supersedes(latest("pump", "2"), Octets.of(saved))).isTrue();
-      assertThat(LatestCommand.supersedes(latest("pump", "1"), Octets.of(saved))).isFalse();
-      assertThat(LatestCommand.supersedes(latest("valve", "2"), Octets.of(saved))).isFalse();
+      assertThat(Licensing.supersedes(latest("pump", "2"), Octets.of(saved))).isTrue();
+      assertThat(Licensing.supersedes(latest("pump", "1"), Octets.of(saved))).isFalse();
+      assertThat(Licensing.supersedes(latest("valve", "2"), Octets.of(saved))).isFalse();
     }
   }
 

@@ -1,14 +1,12 @@
-package io.countersign.deploy.cli.internal.install;
+package io.countersign.admin.internal.install;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.countersign.admin.internal.install.TreeWriter;
-import io.countersign.admin.internal.install.Unpacker;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.protocol.internal.io.DurableFiles;
@@ -118,14 +116,14 @@ public final class VersionedDirectory implements AutoCloseable {
       throws IOException {
     Path directory = named.toAbsolutePath();
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
-      throw new CommandFailure(ExitCode.LOCAL, named + " is not a directory: name another");
+      throw new AdminException(Reason.LOCAL, named + " is not a directory: name another");
     }
     for (String name : LINKS) {
       Path link = directory.resolve(name);
       if (Files.exists(link, NOFOLLOW_LINKS)
           && !(Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(target(name)))) {
-        throw new CommandFailure(
-            ExitCode.LOCAL,
+        throw new AdminException(
+            Reason.LOCAL,
             link + " was not made by an installation: move it away, or name another directory");
       }
     }
@@ -156,8 +154,8 @@ public final class VersionedDirectory implements AutoCloseable {
     try {
       return Optional.of(JSON.readValue(Files.readAllBytes(file), State.class));
     } catch (JacksonException e) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY, file + " is damaged: restore it, or install into a new directory");
+      throw new AdminException(
+          Reason.INTEGRITY, file + " is damaged: restore it, or install into a new directory");
     }
   }
 
@@ -177,11 +175,21 @@ public final class VersionedDirectory implements AutoCloseable {
   public Path stage(
       Version version, long size, InputStream content, String fileName, Unpacker.Limits limits)
       throws IOException {
-    return stage(version, out -> copy(content, size, version.sha256(), out), fileName, limits);
+    return stage(
+        version,
+        out -> copy(content, size, version.sha256(), out),
+        fileName,
+        limits,
+        Listener.SILENT);
   }
 
   /** As the other {@code stage}, for a source that checks the package itself. */
-  Path stage(Version version, CheckedSource source, String fileName, Unpacker.Limits limits)
+  Path stage(
+      Version version,
+      CheckedSource source,
+      String fileName,
+      Unpacker.Limits limits,
+      Listener listener)
       throws IOException {
     Path staging = PrivateFiles.temporary(home, "staging-");
     Path copy = staging.resolve("package");
@@ -194,7 +202,7 @@ public final class VersionedDirectory implements AutoCloseable {
       Path files = staging.resolve("files");
       String notice = Unpacker.unpack(copy, files, fileName, limits).notice();
       if (!notice.isEmpty()) {
-        Console.say(notice);
+        listener.progress(notice);
       }
       steps.accept("unpacked");
       DurableFiles.move(files, path);
@@ -218,9 +226,9 @@ public final class VersionedDirectory implements AutoCloseable {
     }
   }
 
-  private static CommandFailure changed(String how) {
-    return new CommandFailure(
-        ExitCode.INTEGRITY,
+  private static AdminException changed(String how) {
+    return new AdminException(
+        Reason.INTEGRITY,
         "the package is not the one that was approved: it " + how + ". Get it again");
   }
 
@@ -234,7 +242,7 @@ public final class VersionedDirectory implements AutoCloseable {
         old == null ? null : old.current().equals(version) ? old.previous() : old.current();
     State next = new State(version, previous, notes);
     if (!Files.isDirectory(path(version))) {
-      throw new CommandFailure(ExitCode.LOCAL, path(version) + " is missing: install it again");
+      throw new AdminException(Reason.LOCAL, path(version) + " is missing: install it again");
     }
     if (!next.equals(old)) {
       commit(next);
@@ -247,8 +255,8 @@ public final class VersionedDirectory implements AutoCloseable {
     State state = state().orElse(null);
     Version previous = state == null ? null : state.previous();
     if (state == null || previous == null) {
-      throw new CommandFailure(
-          ExitCode.CANNOT_SUCCEED, directory + " holds no previous version to go back to");
+      throw new AdminException(
+          Reason.CANNOT_SUCCEED, directory + " holds no previous version to go back to");
     }
     return switchTo(previous, state.notes());
   }

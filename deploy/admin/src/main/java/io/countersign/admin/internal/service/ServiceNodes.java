@@ -1,21 +1,25 @@
-package io.countersign.deploy.cli.internal.call;
+package io.countersign.admin.internal.service;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.host.RingHome;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
+import io.countersign.client.service.ServiceClient;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingFolder.NodeFolder;
+import io.countersign.deploy.web.internal.WebCertificate;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the service nodes of a ring on this machine. */
+/** The service nodes of a ring on this machine. */
 public final class ServiceNodes {
   private ServiceNodes() {}
 
@@ -35,8 +39,8 @@ public final class ServiceNodes {
       found = withoutRevoked(found);
     }
     if (found.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
+      throw new AdminException(
+          Reason.LOCAL,
           "there is no crypto service in %s: start one with 'countersign up --service', or use %s"
               .formatted(ring.path(), alternative));
     }
@@ -57,7 +61,32 @@ public final class ServiceNodes {
     if (config.part() instanceof NodeConfig.ServicePart service) {
       return service;
     }
-    throw new CommandFailure(
-        ExitCode.LOCAL, "that node is not a crypto service: name a service's node.conf");
+    throw new AdminException(
+        Reason.LOCAL, "that node is not a crypto service: name a service's node.conf");
+  }
+
+  /** Points a caller at the only service here, and has it trust that one's certificate. */
+  public static void addLocal(ServiceClient.Builder builder, RingFolder ring) throws IOException {
+    List<Path> configs = configs(ring, "--service URL");
+    if (configs.size() > 1) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "the ring has several services here: name those of one domain with --service URL");
+    }
+    NodeConfig node = NodeConfigReader.read(configs.get(0));
+    NodeConfig.ServicePart service = part(node);
+    Path shown = certificate(service);
+    if (Files.notExists(shown)) {
+      throw new AdminException(
+          Reason.REMOTE, "the service has not started yet: start it with countersign up");
+    }
+    builder.server(service.url().orElse(URI.create("https://" + node.listen()))).trust(shown);
+  }
+
+  static Path certificate(NodeConfig.ServicePart service) {
+    return service
+        .tls()
+        .map(NodeConfig.PemFiles::certificate)
+        .orElse(service.folder().resolve(WebCertificate.GENERATED));
   }
 }

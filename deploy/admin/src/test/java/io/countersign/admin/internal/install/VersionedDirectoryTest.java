@@ -1,12 +1,11 @@
-package io.countersign.deploy.cli.internal.install;
+package io.countersign.admin.internal.install;
 
-import static io.countersign.deploy.cli.internal.install.Archives.file;
+import static io.countersign.admin.internal.install.Archives.file;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.admin.internal.install.Unpacker;
-import io.countersign.deploy.cli.internal.install.VersionedDirectory.Version;
+import io.countersign.admin.internal.install.VersionedDirectory.Version;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,20 +1,18 @@
-package io.countersign.deploy.cli.internal.install;
+package io.countersign.admin.internal.install;
 
-import static io.countersign.deploy.cli.internal.install.Archives.bzip2;
-import static io.countersign.deploy.cli.internal.install.Archives.file;
-import static io.countersign.deploy.cli.internal.install.Archives.gzip;
-import static io.countersign.deploy.cli.internal.install.Archives.hardLink;
-import static io.countersign.deploy.cli.internal.install.Archives.symbolicLink;
-import static io.countersign.deploy.cli.internal.install.Archives.tar;
-import static io.countersign.deploy.cli.internal.install.Archives.zip;
+import static io.countersign.admin.internal.install.Archives.bzip2;
+import static io.countersign.admin.internal.install.Archives.file;
+import static io.countersign.admin.internal.install.Archives.gzip;
+import static io.countersign.admin.internal.install.Archives.hardLink;
+import static io.countersign.admin.internal.install.Archives.symbolicLink;
+import static io.countersign.admin.internal.install.Archives.tar;
+import static io.countersign.admin.internal.install.Archives.zip;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.AdminException;
-import io.countersign.admin.internal.install.FileTree;
-import io.countersign.admin.internal.install.Unpacker;
-import io.countersign.deploy.cli.internal.install.Archives.Entry;
+import io.countersign.admin.internal.install.Archives.Entry;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;

@@ -1,0 +1,123 @@
+package io.countersign.admin.internal.service;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.client.Outcome;
+import io.countersign.client.internal.Deadline;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.service.internal.admin.Calls;
+import io.countersign.service.internal.audit.Audit;
+import io.countersign.service.internal.keys.EngineStatus;
+import io.countersign.service.internal.node.State;
+import io.countersign.service.internal.node.Status;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** The operations that show and change the state of one server. */
+public final class ServiceControl {
+  private static final Duration POLL = Duration.ofMillis(300);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /** A server's condition. It has no engines if it is sealed, or the operator may not see them. */
+  public record Report(Status service, Audit.Trail audit, List<EngineStatus> engines) {}
+
+  /** The end of a wait for a state, with the last status. */
+  public record Result(Outcome outcome, Status status) {}
+
+  private ServiceControl() {}
+
+  public static Report report(OperatorClient service) throws InterruptedException {
+    Calls.State state = service.get("state", Calls.State.class);
+    Status status = state.service();
+    boolean sealed = is(status, State.SEALED) || is(status, State.UNSEALING);
+    List<EngineStatus> engines =
+        sealed || !state.may().contains("engines")
+            ? List.of()
+            : service.get("engines", Calls.Engines.class).engines();
+    return new Report(status, state.audit(), engines);
+  }
+
+  public static Status seal(OperatorClient service) throws InterruptedException {
+    return act(service, "seal");
+  }
+
+  public static Status start(OperatorClient service) throws InterruptedException {
+    return act(service, "start");
+  }
+
+  public static Status stop(OperatorClient service) throws InterruptedException {
+    return act(service, "stop");
+  }
+
+  /** Stops a server once its running calls have ended. */
+  public static Result quiesce(OperatorClient service, Deadline end) throws InterruptedException {
+    Status status = act(service, "quiesce");
+    while (is(status, State.QUIESCING) && end.pause(POLL)) {
+      status = service.health();
+    }
+    if (is(status, State.QUIESCING)) {
+      return new Result(Outcome.PENDING, status);
+    }
+    return new Result(is(status, State.RUNNING) ? Outcome.CANNOT_SUCCEED : Outcome.DONE, status);
+  }
+
+  /** As {@link #unseal}, for a node that may still be starting. */
+  public static Outcome unsealWhenUp(RingFolder ring, String node, Duration wait, Listener listener)
+      throws IOException, InterruptedException {
+    Deadline end = Deadline.after(wait);
+    while (true) {
+      try {
+        return unseal(ServiceLocator.named(node).connect(ring), end, listener).outcome();
+      } catch (AdminException e) {
+        if (e.reason() != Reason.REMOTE || !end.pause(RETRY)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Asks a server to unseal, and reports what that waits for.
+   *
+   * @return done, or pending at the deadline
+   * @throws AdminException if unsealing fails
+   */
+  public static Result unseal(OperatorClient service, Deadline end, Listener listener)
+      throws InterruptedException {
+    Status status = act(service, "unseal");
+    String shown = "";
+    String request = "";
+    while (is(status, State.UNSEALING)) {
+      request = status.request().isEmpty() ? request : status.request();
+      String line = status.reason() + (request.isEmpty() ? "" : " (request " + request + ")");
+      if (!line.equals(shown)) {
+        listener.progress(line);
+        shown = line;
+      }
+      if (!end.pause(POLL)) {
+        listener.progress(
+            "the service goes on waiting: follow it with 'countersign service unseal'");
+        return new Result(Outcome.PENDING, status);
+      }
+      status = service.health();
+    }
+    if (is(status, State.SEALED)) {
+      // The released status has no code for a refusal.
+      throw new AdminException(
+          status.reason().contains(" is refused") ? Reason.REFUSED : Reason.CANNOT_SUCCEED,
+          status.node() + " is " + status.reason());
+    }
+    return new Result(Outcome.DONE, status);
+  }
+
+  private static Status act(OperatorClient service, String act) throws InterruptedException {
+    return service.post(act, Map.of(), Calls.State.class).service();
+  }
+
+  private static boolean is(Status status, State state) {
+    return status.state().equals(state.label());
+  }
+}
