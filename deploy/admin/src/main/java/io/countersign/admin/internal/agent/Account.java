@@ -116,4 +116,9 @@ public record Account(ConsoleNodes.Node node, Ring ring, ConsoleFolder.Entry ent
             String.join(", ", factors),
             state().text.formatted(entry.name()));
   }
+
+  /** Releases the enrolment, if this is the phrase that the person was shown. */
+  public Account consent(String phrase) {
+    return new Account(node, ring, node.store().consent(entry.name(), phrase));
+  }
 }

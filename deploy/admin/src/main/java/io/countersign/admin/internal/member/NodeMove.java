@@ -39,7 +39,7 @@ public record NodeMove(String name, Endpoint to, boolean force) {
         ring -> PartyChanges.move(ring, name, to), warnings(now), name + " is at " + to);
   }
 
-  List<String> warnings(Ring ring) {
+  private List<String> warnings(Ring ring) {
     Ring.Party node = ring.party(name).orElseThrow();
     boolean otherHost = !Endpoint.parse(node.address()).host().equals(to.host());
     List<String> lines = new ArrayList<>();

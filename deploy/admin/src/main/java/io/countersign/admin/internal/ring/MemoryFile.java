@@ -18,7 +18,7 @@ import java.util.Arrays;
  * can read it more than once. It never reaches a file system on disk, and vanishes when it is
  * closed or the process ends.
  */
-public final class MemoryFile implements AutoCloseable {
+final class MemoryFile implements AutoCloseable {
   private static final Path MEMORY = Path.of("/dev/shm");
 
   private final FileChannel channel;
@@ -34,7 +34,7 @@ public final class MemoryFile implements AutoCloseable {
    *
    * @throws AdminException if this system has no such files
    */
-  public static MemoryFile of(Path pipe) throws IOException {
+  static MemoryFile of(Path pipe) throws IOException {
     Path descriptors = Path.of("/proc", Long.toString(ProcessHandle.current().pid()), "fd");
     if (!Files.isWritable(MEMORY) || !Files.isDirectory(descriptors)) {
       throw new AdminException(
@@ -54,7 +54,7 @@ public final class MemoryFile implements AutoCloseable {
   }
 
   /** Returns the path by which processes of the same user can open the file. */
-  public Path path() {
+  Path path() {
     return path;
   }
 

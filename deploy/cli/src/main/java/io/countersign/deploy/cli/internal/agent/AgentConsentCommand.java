@@ -86,9 +86,7 @@ final class AgentConsentCommand implements Callable<Integer> {
                 .serving(node),
             name);
     if (!account.entry().consented()) {
-      account =
-          new Account(
-              account.node(), account.ring(), account.node().store().consent(name, phrase()));
+      account = account.consent(phrase());
       Console.say("the phrase is right, and " + name + " can sign in");
     }
     // No consent phrase vouches for a later key pair.

@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.agent;
 
+import io.countersign.admin.internal.agent.ConsoleChoice;
 import io.countersign.admin.internal.agent.ConsoleNodes;
-import io.countersign.admin.internal.agent.Placement;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.ExitCode;
@@ -10,12 +10,8 @@ import io.countersign.deploy.cli.internal.member.InvitationTerm;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
-import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -70,12 +66,9 @@ final class AgentInviteCommand implements Callable<Integer> {
                 options.home(),
                 options.ring(),
                 change.confirmation().listener(options.isNonInteractive())));
-    Ring ring = nodes.ring();
-    requireFreeName(ring);
-    List<String> devices = viewer ? List.of() : Names.devices(ring, List.of(device));
-    Optional<String> chosen = choose(nodes, new Placement(ring, name, devices));
-    String host = chosen.orElseGet(() -> ConsoleNodes.unusedName(ring));
-    if (chosen.isEmpty()) {
+    ConsoleChoice choice = ConsoleChoice.of(nodes, name, device, node);
+    String host = choice.node();
+    if (choice.isNew()) {
       Console.say("no agents' node here may serve " + name + ", so the ring gets " + host);
       int exit = FailureHandler.exit(nodes.add(host, change.settings()).outcome()).code();
       if (exit != ExitCode.DONE.code()) {
@@ -86,7 +79,7 @@ final class AgentInviteCommand implements Callable<Integer> {
       }
     }
     ConsoleNodes.Node at = nodes.started(host);
-    String link = at.invite(at.url(), name, devices.size() == 1 ? devices.get(0) : device, until);
+    String link = at.invite(at.url(), name, choice.device(), until);
     if (options.json()) {
       Console.json(Map.of("node", host, "name", name, "link", link, "until", until.toString()));
     } else {
@@ -101,51 +94,5 @@ final class AgentInviteCommand implements Callable<Integer> {
               .formatted(host));
     }
     return ExitCode.DONE.code();
-  }
-
-  /** A person of the ring may be invited again, for a key that replaces their card. */
-  private void requireFreeName(Ring ring) {
-    Optional<Ring.Agent> known = ring.agent(name);
-    boolean isPerson =
-        ring.policy().person(name).isPresent() && ring.policy().delegations().role(name).isEmpty();
-    if (ring.party(name).isPresent()
-        || known.filter(agent -> viewer || !isPerson || agent.revoked()).isPresent()) {
-      throw Names.refused("the ring already uses the name " + name + ": choose another");
-    }
-  }
-
-  /** Returns the node for the person, or empty if a local ring has to get a new one. */
-  private Optional<String> choose(ConsoleNodes nodes, Placement placement) throws IOException {
-    boolean mayAdd = node.isEmpty() && nodes.isLocalRing();
-    List<ConsoleNodes.Node> candidates =
-        node.isPresent()
-            ? List.of(nodes.named(node.get()))
-            : mayAdd ? nodes.all() : nodes.serving(node);
-    String refusal =
-        "no agents' node on this machine has a console: run 'countersign node configure NODE --console URL', and restart the node";
-    for (ConsoleNodes.Node one :
-        candidates.stream()
-            .filter(one -> !placement.ring().revokes(one.name()))
-            .sorted(
-                Comparator.comparing((ConsoleNodes.Node one) -> one.console().isEmpty())
-                    .thenComparing(one -> !placement.isNear(one.name())))
-            .toList()) {
-      Optional<String> key =
-          placement.exposedKey(
-              one.name(),
-              one.console().isEmpty()
-                  ? Map.of()
-                  : one.store().approvers(Clock.systemUTC().instant()));
-      if (key.isEmpty()) {
-        return Optional.of(one.name());
-      }
-      refusal =
-          "with %s, %s alone could sign with key %s, because a console could steal the keys that it serves: name another --device, or invite %s at another agents' node"
-              .formatted(name, one.name(), key.get(), name);
-    }
-    if (mayAdd) {
-      return Optional.empty();
-    }
-    throw Names.refused(refusal);
   }
 }

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.demo;
 
 import io.countersign.admin.internal.agent.ConsoleNodes;
 import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.console.ConsoleNode;
 import io.countersign.admin.internal.host.RingHome;
@@ -10,7 +11,6 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import picocli.CommandLine;
 
 /**
  * The demo's steps for a visitor with a browser, who plays both the approver and the operator. The
@@ -74,8 +73,8 @@ final class ConsoleVisit {
     String jws = consent().enrolment();
     EnrolmentFile file = new EnrolmentFile(jws, Enrolment.verified(jws));
     Console.say("== 4. the ring signs a record: key main signs nothing without your approval");
-    ChangeOptions change = CommandLine.populateCommand(new ChangeOptions(), "--yes");
-    try (RingUpdater updater = change.open(options)) {
+    ChangeSettings change = ChangeSettings.waiting(Duration.ofMinutes(5));
+    try (RingUpdater updater = RingUpdater.open(options.existing(), change, Console::say)) {
       ChangeResult result =
           updater.apply(
               ring ->

@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.demo;
 
 import io.countersign.admin.internal.ring.Readiness;
+import io.countersign.admin.internal.ring.TemporaryRing;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.deploy.ceremony.RingMaking;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.ring.NewRingOptions;
@@ -11,23 +11,17 @@ import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.cluster.internal.QuietStart;
 import io.countersign.deploy.local.Compilers;
 import io.countersign.deploy.local.JavaCommand;
-import io.countersign.deploy.local.LocalPlan;
-import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.Supervisor;
 import io.countersign.protocol.engine.FastPrimitives;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -73,21 +67,22 @@ public final class DemoCommand implements Callable<Integer> {
     DemoFiles files = DemoFiles.of(file, force);
     RingPlan plan = shape.plan(RING);
     Path home = Files.createTempDirectory("countersign-demo-");
-    Cleanup cleanup = new Cleanup(home);
-    Thread atExit = new Thread(cleanup, "clean");
+    TemporaryRing temporary = new TemporaryRing(home, Console::say);
+    Thread atExit = new Thread(temporary::remove, "clean");
     Runtime.getRuntime().addShutdownHook(atExit);
     try (Stages stages = progress.open()) {
-      run(files, home, plan, cleanup, stages);
+      run(files, home, plan, temporary, stages);
     } finally {
-      cleanup.run();
+      temporary.remove();
     }
     return ExitCode.DONE.code();
   }
 
-  private void run(DemoFiles files, Path home, RingPlan plan, Cleanup cleanup, Stages stages)
+  private void run(
+      DemoFiles files, Path home, RingPlan plan, TemporaryRing temporary, Stages stages)
       throws IOException, InterruptedException {
     stages.begin("== 1. creating a temporary ring in " + home);
-    RingFolder ring = cleanup.made(() -> make(home, plan, stages));
+    RingFolder ring = temporary.create(plan, stages::detail);
     Optional<ConsoleVisit> visit =
         console
             ? Optional.of(new ConsoleVisit(RingOptions.of(home, RING, true)))
@@ -100,7 +95,7 @@ public final class DemoCommand implements Callable<Integer> {
     try (Session session = Session.open(ring)) {
       stages.begin("== 2. " + ring.nodeNames().size() + " processes on loopback");
       DemoProcesses.lines(session.ring()).forEach(line -> Console.say("   " + line));
-      cleanup.supervise(supervisor);
+      temporary.supervise(supervisor);
       supervisor.start();
       new Readiness(session.api(), stages::detail).await(List.of(), START);
       if (visit.isEmpty()) {
@@ -109,77 +104,5 @@ public final class DemoCommand implements Callable<Integer> {
       }
     }
     visit.get().run(files, stages);
-  }
-
-  private static RingFolder make(Path home, RingPlan plan, Stages stages)
-      throws IOException, InterruptedException {
-    return new RingMaking(home, stages::detail, Clock.systemUTC())
-        .make(plan, LocalPlan.Main.fresh(plan));
-  }
-
-  /** Interruptible creation of a ring. */
-  @FunctionalInterface
-  private interface RingFactory {
-    RingFolder run() throws IOException, InterruptedException;
-  }
-
-  /**
-   * Kills the ring's processes and deletes its directory exactly once, also from a shutdown hook.
-   */
-  private static final class Cleanup implements Runnable {
-    private static final long PATIENCE_SECONDS = 30;
-
-    private final Path home;
-    private final Thread maker = Thread.currentThread();
-    private final CountDownLatch made = new CountDownLatch(1);
-    private Optional<Supervisor> supervisor = Optional.empty();
-    private boolean done;
-
-    private Cleanup(Path home) {
-      this.home = home;
-    }
-
-    /**
-     * Creates the ring and signals when it is done, so that cleanup does not delete a directory
-     * that is still being written.
-     */
-    RingFolder made(RingFactory factory) throws IOException, InterruptedException {
-      try {
-        return factory.run();
-      } finally {
-        made.countDown();
-      }
-    }
-
-    private void interruptCreation() {
-      if (Thread.currentThread() != maker && made.getCount() > 0) {
-        maker.interrupt();
-        try {
-          boolean unused = made.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-        }
-      }
-    }
-
-    synchronized void supervise(Supervisor started) {
-      supervisor = Optional.of(started);
-    }
-
-    @Override
-    public synchronized void run() {
-      if (done) {
-        return;
-      }
-      done = true;
-      Console.say("== stopping all processes and removing " + home);
-      interruptCreation();
-      supervisor.ifPresent(Supervisor::kill);
-      try {
-        PrivateFiles.deleteTree(home);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
   }
 }

@@ -4,23 +4,16 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.join.Welcome;
 import io.countersign.admin.internal.party.DeviceRequest;
+import io.countersign.admin.internal.party.JoiningDevice;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.local.CertificateFiles;
-import io.countersign.deploy.local.internal.PartyKeys;
-import io.countersign.protocol.engine.IdentitySigner;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.ManufacturerChain;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,11 +95,8 @@ public final class DeviceJoin {
   private void request(HomeOptions options, Optional<Path> made)
       throws IOException, InterruptedException {
     Path home = RingHome.requireOwn(options.home());
-    Newcomer device = Newcomer.of(home, name);
-    Optional<Newcomer> front =
-        server.isEmpty()
-            ? Optional.empty()
-            : Optional.of(Newcomer.of(home, name + Ring.MESSAGE_SERVER_SUFFIX));
+    JoiningDevice joining = new JoiningDevice(home, name, address, beats, server);
+    Newcomer device = joining.device();
     OutputFile file =
         OutputFile.of(
                 output.isEmpty() ? OutputFile.derived(name + ".join") : output,
@@ -114,16 +104,7 @@ public final class DeviceJoin {
                 List.of())
             .apartFromJson(options.json());
     file.requireReplaceable(start -> device.exists() && DeviceRequest.begins(start));
-    List<String> chain = made.isPresent() ? chain(made.get(), device) : List.of();
-
-    Instant now = Clock.systemUTC().instant();
-    List<String> requests = new ArrayList<>();
-    Optional<Path> identity = made.map(folder -> folder.resolve(name + ".pem"));
-    requests.add(device.create(Role.DEVICE, address, beats, identity, now).strip());
-    if (front.isPresent()) {
-      requests.add(front.get().create(Role.MESSAGE_SERVER, server, "", now).strip());
-    }
-    Octets encoded = DeviceRequest.encode(requests, chain);
+    Octets encoded = joining.request(made);
     file.write(encoded, DeviceRequest::begins);
 
     String words = DeviceRequest.decode(encoded.toByteArray()).words();
@@ -144,29 +125,5 @@ public final class DeviceJoin {
     Console.say(
         "the keys of %s are in %s. Give %s to an administrator, for 'countersign admin add-device' or 'replace-device', and read these words to them; then run 'countersign join %s.welcome --fingerprint HEX' with the file that you get"
             .formatted(name, device.keys(), file, name));
-  }
-
-  /** Reads the manufacturer's certificates, which must be those of the device's identity key. */
-  private List<String> chain(Path made, Newcomer device) throws IOException {
-    Path file = made.resolve(name + ".made.pem");
-    List<String> chain = CertificateFiles.read(file).stream().map(Octets::hex).toList();
-    Path key =
-        device.exists() ? device.keys().resolve("identity.pem") : made.resolve(name + ".pem");
-    try (IdentitySigner identity = PartyKeys.readIdentity(key)) {
-      Octets hash = Octets.of(identity.publicKey().spki()).sha256();
-      if (!ManufacturerChain.claims(chain.stream().limit(1).toList(), hash)) {
-        throw new CommandFailure(
-            ExitCode.LOCAL,
-            "%s does not begin with the certificate of the key %s: %s"
-                .formatted(
-                    file,
-                    key,
-                    device.exists()
-                        ? "if no ring lists that key yet, remove %s and the join request, and repeat this command"
-                            .formatted(device.path())
-                        : "get both files from the manufacturer"));
-      }
-    }
-    return chain;
   }
 }

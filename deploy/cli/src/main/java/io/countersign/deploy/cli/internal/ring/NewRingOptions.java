@@ -1,8 +1,13 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.ring.RingCreation;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.thresholdrsa.Threshold;
@@ -86,8 +91,16 @@ public final class NewRingOptions {
 
   @Mixin private DatabaseOptions database = new DatabaseOptions();
 
-  DatabaseOptions database() {
-    return database;
+  RingCreation creation(
+      RingOptions options, ImportOptions existing, PeopleOptions people, Stages stages) {
+    return new RingCreation(
+        new RingHome(options.home(), options.ring(), Console::say),
+        () -> plan(options.ring()),
+        database.settings(),
+        existing.settings(),
+        people.settings(),
+        stages::begin,
+        stages::detail);
   }
 
   public RingPlan plan(String ring) {

@@ -1,21 +1,17 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.ring.FirstPeople;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.local.PrivateFiles;
-import io.countersign.deploy.local.RingFolder;
-import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.TrialCards;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,54 +30,6 @@ final class PeopleOptions {
               + " device, and two must approve. Without enrolment files, three trial cards are"
               + " created.")
   private Optional<String> files = Optional.empty();
-
-  /** Returns the people of a new ring, after creating any trial cards; none without the option. */
-  List<AccessPolicy.Person> people(RingOptions options) throws IOException {
-    if (files.isEmpty()) {
-      return List.of();
-    }
-    List<Path> paths =
-        files.get().isEmpty()
-            ? TrialCards.of(options.home(), options.ring()).create(Instant.now())
-            : Pattern.compile(",")
-                .splitAsStream(files.get())
-                .map(String::strip)
-                .filter(one -> !one.isEmpty())
-                .map(Path::of)
-                .toList();
-    List<EnrolmentFile> enrolments = paths.stream().map(EnrolmentFile::read).toList();
-    if (enrolments.stream().anyMatch(one -> one.enrolment().v() != Enrolment.VERSION)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "a server-held card or a key in a browser belongs to its node's ring: start a new ring with other cards");
-    }
-    long names = enrolments.stream().map(EnrolmentFile::name).distinct().count();
-    if (names < enrolments.size() || names < RingPlan.QUORUM) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "--people needs the enrolments of at least two people, each once, separated by commas;"
-              + " got "
-              + enrolments.stream().map(EnrolmentFile::name).toList());
-    }
-    return enrolments.stream()
-        .map(one -> new AccessPolicy.Person(one.name(), "", "", one.jws()))
-        .toList();
-  }
-
-  /** Refuses the option for an existing ring without people, whose machines would still approve. */
-  void refuseFor(RingFolder folder) throws IOException {
-    if (files.isEmpty()) {
-      return;
-    }
-    try (Session session = Session.open(folder)) {
-      if (session.ring().policy().people().isEmpty()) {
-        throw new CommandFailure(
-            ExitCode.LOCAL,
-            "ring %s exists, and its approvers are machines: choose another name with --ring, or add people with 'countersign admin add-agent'"
-                .formatted(session.ring().name()));
-      }
-    }
-  }
 
   /** Writes a new ring's connection file, and returns lines that say who approves, and how. */
   List<String> introduce(Session session, RingOptions options) throws IOException {
@@ -115,5 +63,18 @@ final class PeopleOptions {
     lines.add("  countersign inbox " + own);
     lines.add("  countersign approve ID " + own);
     return lines;
+  }
+
+  FirstPeople settings() {
+    return new FirstPeople(files.equals(Optional.of("")), files.map(PeopleOptions::paths));
+  }
+
+  private static List<Path> paths(String list) {
+    return Pattern.compile(",")
+        .splitAsStream(list)
+        .map(String::strip)
+        .filter(one -> !one.isEmpty())
+        .map(Path::of)
+        .toList();
   }
 }

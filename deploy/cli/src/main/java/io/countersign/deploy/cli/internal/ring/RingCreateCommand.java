@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.ring.RingCreation;
 import io.countersign.admin.internal.ring.RingWarnings;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
@@ -41,7 +42,7 @@ final class RingCreateCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     RingFolder ring = options.folder();
     RingCreation creation =
-        new RingCreation(options, shape, existing, people, new Stages(/* verbose= */ true));
+        shape.creation(options, existing, people, new Stages(/* verbose= */ true));
     if (ifMissing && !creation.runIfMissing()) {
       return report(ring, "already exists");
     }

@@ -102,7 +102,7 @@ public final class UpCommand implements Callable<Integer> {
 
   private int run(Stages stages) throws IOException, InterruptedException {
     RingFolder ring = options.folder();
-    boolean created = new RingCreation(options, shape, existing, people, stages).runIfMissing();
+    boolean created = shape.creation(options, existing, people, stages).runIfMissing();
     if (!created) {
       ignored(options.ring(), spec.commandLine().getParseResult()).ifPresent(Console::say);
     }

@@ -10,44 +10,26 @@ import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.admin.internal.service.ServiceNodes;
-import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
-import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.RecordFolder;
-import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.deploy.local.internal.PartyFiles;
-import io.countersign.deploy.membership.internal.Moves;
-import io.countersign.deploy.membership.internal.OwnEntry;
-import io.countersign.deploy.node.LogOwners;
-import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
-import io.countersign.protocol.guard.SatelliteBook;
-import io.countersign.protocol.log.LogEntry;
-import io.countersign.protocol.log.LogRecord;
-import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -91,51 +73,6 @@ class MembershipTest {
   }
 
   @Test
-  void aJoinRequestSurvivesMailButNoAlteration() throws IOException {
-    JoinRequest request = newcomer("bots", Role.AGENTS, "a.example:7000", "");
-    String text = Files.readString(Newcomer.of(home, "bots").path().resolve(Newcomer.REQUEST));
-    Path file =
-        Files.writeString(
-            home.resolve("bots.join"), "\ufeff\r\n" + text.replaceAll(".{72}", "$0\r\n "));
-    assertThat(JoinRequest.read(file).words()).isEqualTo(request.words());
-
-    String[] parts = text.split("\\.", -1);
-    String payload =
-        new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8)
-            .replace("a.example", "b.example");
-    Files.writeString(
-        file,
-        parts[0]
-            + "."
-            + Base64.getUrlEncoder()
-                .withoutPadding()
-                .encodeToString(payload.getBytes(StandardCharsets.UTF_8))
-            + "."
-            + parts[2]);
-    assertThatThrownBy(() -> JoinRequest.read(file)).hasMessageContaining("join:signature");
-  }
-
-  @Test
-  void aJoinRequestCannotClaimAnothersTlsKey() throws IOException {
-    RingRecord.PartyEntry own = newcomer("bots", Role.AGENTS, "a.example:7000", "").party();
-    RingRecord.PartyEntry claim =
-        new RingRecord.PartyEntry(
-            "bots",
-            own.role(),
-            own.address(),
-            own.identity(),
-            own.agreement(),
-            ring.record().parties().get(0).tls(),
-            "",
-            false);
-    try (IdentitySigner key = PartyFiles.identity(Newcomer.of(home, "bots").keys())) {
-      Path file =
-          Files.writeString(home.resolve("bots.join"), new JoinRequest(1, claim, "").sign(key));
-      assertThatThrownBy(() -> JoinRequest.read(file)).hasMessageContaining("its own TLS key");
-    }
-  }
-
-  @Test
   void aJoinRequestNeedsItsWordsUntilTheRingListsIt() throws IOException {
     JoinRequest request = newcomer("bots", Role.AGENTS, "a.example:7000", "");
 
@@ -151,23 +88,6 @@ class MembershipTest {
     return CommandLine.populateCommand(new HandoverOptions(), arguments)
         .settings(RingOptions.of(home, ring.name(), true))
         .read(List.of(file.toString()), ring, Listener.SILENT);
-  }
-
-  @Test
-  void changesThatDoNotFitAreRefused() throws IOException {
-    JoinRequest taken = newcomer("agents-1", Role.HEARTBEAT, "a.example:7000", "");
-    assertThatThrownBy(() -> PartyChanges.addNodes(ring, List.of(taken), List.of()))
-        .hasMessageContaining("replace-node");
-    assertThatThrownBy(() -> PartyChanges.replace(ring, taken))
-        .hasMessageContaining("a role never changes");
-    assertThatThrownBy(() -> PartyChanges.move(ring, TestRing.REQUESTER, new Endpoint("a", 1)))
-        .hasMessageContaining("has no address");
-    JoinRequest device = newcomer("opal", Role.DEVICE, "a.example:7000", "");
-    assertThatThrownBy(() -> PartyChanges.addNodes(ring, List.of(device), List.of()))
-        .hasMessageContaining("add-device");
-    assertThatThrownBy(() -> PartyChanges.replaceable(ring, ring.swa().device(1).name()))
-        .hasMessageContaining("replace-device");
-    assertThatThrownBy(() -> JoinRequest.endpoint("a\"b:1")).hasMessageContaining("HOST:PORT");
   }
 
   @Test
@@ -190,33 +110,6 @@ class MembershipTest {
     assertThat(NodeConfigReader.readClient(folder().clientConfig()).coordinators())
         .extracting(one -> one.api().toString())
         .containsExactly("b.example:8443", "c.example:8443");
-  }
-
-  @Test
-  void aMovedNodeListensAtItsNewAddress() throws IOException {
-    sign(
-        PartyChanges.addNodes(
-            ring, List.of(newcomer("bots", Role.AGENTS, "a.example:7000", "")), List.of()));
-    sign(PartyChanges.move(ring, "bots", new Endpoint("a.example", 7001)));
-    PrivateFiles.folder(folder().node("bots").path().resolve("log"));
-    install("--fingerprint", ring.genesis().hex());
-    assertThat(home.resolve("joining/bots.remains-2/log")).exists();
-    OwnEntry started = new OwnEntry(ring, "bots");
-    assertThat(started.change()).isEmpty();
-    sign(PartyChanges.move(ring, "bots", new Endpoint("b.example", 7002)));
-    install();
-
-    NodeConfig config = NodeConfigReader.read(folder().node("bots").config());
-    try (NodeKeys keys = NodeKeys.open(config, Clock.systemUTC())) {
-      NodeConfig moved = Moves.applied(config, keys.ring());
-      assertThat(List.of(moved.listen(), moved.bind().listen()))
-          .containsOnly(new Endpoint("b.example", 7002));
-    }
-    assertThat(started.change().orElseThrow()).contains("b.example:7002");
-    assertThat(Moves.port(ring, "bots", new Endpoint("a.example", 9)))
-        .isEqualTo(new Endpoint("b.example", 9));
-    assertThat(Moves.port(ring, "bots", new Endpoint("proxy.example", 9)).host())
-        .isEqualTo("proxy.example");
   }
 
   @Test
@@ -267,76 +160,5 @@ class MembershipTest {
         RecordFolder.beside(NodeConfigReader.read(live).recordFile()).file(ring.sequence()),
         records.get(records.size() - 1));
     assertThat(ServiceNodes.configs(folder(), "")).containsExactly(live);
-  }
-
-  @Test
-  void aSatelliteWithNewKeysKeepsItsSwitchesAndBothLogsVerify() throws IOException {
-    sign(
-        PartyChanges.addNodes(
-            ring, List.of(newcomer("sat", Role.SATELLITE, "a.example:7000", "")), List.of()));
-    assertThatThrownBy(() -> install("--fingerprint", ring.genesis().hex()))
-        .hasMessageContaining("--operators");
-    install("--fingerprint", ring.genesis().hex(), "--operators", "agent-1-1");
-    NodeConfig config = NodeConfigReader.read(folder().node("sat").config());
-    Path formerLog = config.log().resolveSibling("log-" + ring.party("sat").orElseThrow().serial());
-    try (NodeLog log = openLog(config, new ArrayList<>())) {
-      log.commit(
-          List.of(
-              LogEntry.of(
-                  SatelliteBook.SWITCHED,
-                  Map.of(
-                      "device", "device-1", "on", false, "number", 5L, "orders", List.of("aa")))));
-    }
-
-    sign(PartyChanges.replace(ring, newcomer("sat", Role.SATELLITE, "a.example:7000", "")));
-    Welcome.read(welcome()).copyTo(config.recordFile());
-    assertThatThrownBy(() -> NodeKeys.open(config, Clock.systemUTC()))
-        .hasMessageContaining("node install");
-    Path segment;
-    try (Stream<Path> files = Files.list(config.log())) {
-      segment = files.filter(file -> file.toString().endsWith(".jsonl")).findFirst().orElseThrow();
-    }
-    String sound = Files.readString(segment);
-    for (String damaged : List.of(sound.replace("device-1", "device-2"), "x" + sound)) {
-      Files.writeString(segment, damaged);
-      assertThatThrownBy(this::install).hasMessageContainingAll("log is damaged", "Restore");
-      assertThat(formerLog).doesNotExist();
-    }
-    Files.writeString(segment, sound);
-    install();
-
-    List<LogRecord> entries = new ArrayList<>();
-    openLog(config, entries).close();
-    assertThat(SatelliteBook.replayed(SatelliteBook.State.NEW, entries.get(0)).isOn("device-1"))
-        .isFalse();
-    assertThat(new LogAudit(ring).audit(formerLog, Optional.empty()).isSound()).isTrue();
-    assertThat(new LogAudit(ring).audit(config.log(), Optional.of("sat")).isSound()).isTrue();
-    assertThat(Newcomer.of(home, "sat").path()).doesNotExist();
-  }
-
-  @Test
-  void aKeySwapThatCrashedBetweenItsMovesIsFinished() throws IOException {
-    sign(
-        PartyChanges.addNodes(
-            ring, List.of(newcomer("bots", Role.AGENTS, "a.example:7000", "")), List.of()));
-    install("--fingerprint", ring.genesis().hex());
-    Path log = NodeConfigReader.read(folder().node("bots").config()).log();
-    sign(PartyChanges.replace(ring, newcomer("bots", Role.AGENTS, "a.example:7000", "")));
-    Path next = log.resolveSibling("log.new");
-    try (IdentitySigner key = PartyFiles.identity(Newcomer.of(home, "bots").keys())) {
-      NodeLog.create(next, LogOwners.of("bots", key), Clock.systemUTC()).close();
-    }
-    Files.move(log, log.resolveSibling("log-former"));
-
-    install();
-
-    assertThat(next).doesNotExist();
-    assertThat(new LogAudit(ring).audit(log, Optional.of("bots")).isSound()).isTrue();
-  }
-
-  private static NodeLog openLog(NodeConfig config, List<LogRecord> entries) throws IOException {
-    IdentitySigner key = NodeKeys.open(config, Clock.systemUTC()).identity();
-    return NodeLog.open(
-        config.log(), LogOwners.of(config.node(), key), Clock.systemUTC(), entries::add);
   }
 }

@@ -1,0 +1,109 @@
+package io.countersign.admin.internal.ring;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.software.RunningBuilds;
+import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.coordinator.internal.status.Margin;
+import io.countersign.coordinator.internal.status.PolicyDetails;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.doctor.internal.MissingRecords;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Software;
+import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of a running ring, as its coordinator reports it.
+ *
+ * @param orders the pending resharings
+ * @param missingRecords a warning, if the coordinator lacks records
+ */
+public record RingStatus(
+    Ring ring,
+    StatusView status,
+    LocksView locks,
+    List<CustodyView.Order> orders,
+    List<DelegationView> delegations,
+    RunningBuilds running,
+    Optional<String> missingRecords) {
+  public static RingStatus read(Session session, RingFolder folder, Listener listener)
+      throws InterruptedException {
+    StatusView status = session.api().status();
+    Optional<String> missingRecords = MissingRecords.of(status, session.ring());
+    if (session.ring().sequence() < status.record()) {
+      fetchRecords(session, listener);
+    }
+    LocksView locks =
+        PolicyDetails.exist(session.ring()) ? session.api().locks() : new LocksView(List.of());
+    List<CustodyView.Order> orders =
+        PolicyDetails.exist(session.ring()) && status.halted().isEmpty()
+            ? session.api().custody().orders()
+            : List.of();
+    List<DelegationView> delegations =
+        PolicyDetails.exist(session.ring()) && status.halted().isEmpty()
+            ? session.api().delegations()
+            : List.of();
+    Software software = session.ring().software();
+    // A standby that hangs would delay the status, so only a ring that names builds asks them.
+    RunningBuilds running =
+        RunningBuilds.survey(
+            session,
+            folder,
+            name -> name.equals(status.coordinator()) || !software.builds().isEmpty());
+    return new RingStatus(
+        session.ring(), status, locks, orders, delegations, running, missingRecords);
+  }
+
+  public ObjectNode json() {
+    ObjectNode tree = withMargins().putPOJO("software", running.json(ring.software()));
+    return PolicyDetails.exist(ring)
+        ? tree.putPOJO("locks", locks.shares())
+            .putPOJO("delegations", delegations)
+            .putPOJO("copies", CopyState.all(ring))
+        : tree;
+  }
+
+  /** Returns the status with each key's epoch and margin, and the pending resharings. */
+  private ObjectNode withMargins() {
+    ObjectNode tree =
+        Json.read("status", Json.write(PolicyDetails.json(status, ring)), ObjectNode.class);
+    for (Margin margin : Margin.of(status, ring)) {
+      for (JsonNode key : tree.path("keys")) {
+        if (key.path("name").asText().equals(margin.key())) {
+          ((ObjectNode) key)
+              .put("epoch", margin.epoch())
+              .put("margin", margin.spare())
+              .put("marginText", margin.text());
+        }
+      }
+    }
+    return tree.putPOJO("resharings", orders);
+  }
+
+  /**
+   * Fetches newer configuration records, since another requester may have changed quorums or
+   * erasing.
+   */
+  private static void fetchRecords(Session session, Listener listener) throws InterruptedException {
+    try {
+      RecordSync.fetch(session);
+    } catch (ApiException | EvidenceException | IOException e) {
+      listener.progress(
+          "cannot tell whether erasing was changed after record %d (%s): run countersign admin record"
+              .formatted(session.ring().sequence(), Causes.of(e)));
+    }
+  }
+}
