@@ -4,6 +4,7 @@ import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.admin.internal.unlock.UnlockRequests;
 import io.countersign.client.Outcome;
+import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.internal.status.OpenShares;
 import io.countersign.deploy.client.ApiException;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -76,7 +76,7 @@ public final class Follower {
     new Follower(updater, new Goal(keys, List.of(), List.of())).follow();
   }
 
-  /** Waits for the goal, and sets the updater's exit code if the time is up first. */
+  /** Waits for the goal, and sets the updater's outcome if the time is up first. */
   public void follow() throws IOException, InterruptedException {
     long ordered = updater.ring().sequence();
     CustodyView view = await(updater.timeout(), now -> goal.isReached(now, ordered));
@@ -105,9 +105,9 @@ public final class Follower {
 
   private CustodyView await(Duration limit, Predicate<CustodyView> done)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + limit.toNanos();
+    Deadline deadline = Deadline.after(limit);
     while (true) {
-      boolean late = System.nanoTime() - deadline >= 0;
+      boolean late = deadline.hasPassed();
       try {
         CustodyView view = updater.session().api().custody();
         if (view.record() > updater.ring().sequence()) {
@@ -124,7 +124,7 @@ public final class Follower {
         }
         say("", "waiting for a coordinator: " + e.getMessage());
       }
-      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+      deadline.pause(POLL);
     }
   }
 
