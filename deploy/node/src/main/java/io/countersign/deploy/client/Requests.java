@@ -14,7 +14,10 @@ import java.time.Duration;
 /**
  * Creates signing requests and stores the unfinished ones, so that asking again after a crash or a
  * lost answer repeats the same request (I6).
+ *
+ * @deprecated use {@link io.countersign.client.CountersignClient}
  */
+@Deprecated
 public final class Requests {
   private static final Duration VALIDITY = Duration.ofDays(1);
 

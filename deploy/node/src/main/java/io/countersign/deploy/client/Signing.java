@@ -12,7 +12,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Asks for one signature and waits for it. */
+/**
+ * Asks for one signature and waits for it.
+ *
+ * @deprecated use {@link io.countersign.client.CountersignClient}
+ */
+@Deprecated
 public final class Signing {
 
   private final Submitter submitter;

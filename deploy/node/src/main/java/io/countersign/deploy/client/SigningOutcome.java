@@ -3,7 +3,12 @@ package io.countersign.deploy.client;
 import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.thresholdrsa.Octets;
 
-/** The result of asking for a signature, classified by what the caller can do next. */
+/**
+ * The result of asking for a signature, classified by what the caller can do next.
+ *
+ * @deprecated use {@link io.countersign.client.SigningResult}
+ */
+@Deprecated
 public sealed interface SigningOutcome {
   /** Returns the request's last known state. */
   RequestView view();
