@@ -30,6 +30,7 @@ final class CaDatabase {
 
   private final CaRing ring;
   private final CaKey key;
+  private volatile boolean found;
 
   CaDatabase(CaRing ring, CaKey key) {
     this.ring = ring;
@@ -160,6 +161,24 @@ final class CaDatabase {
     }
   }
 
+  /**
+   * Tells a missing entry from a missing database, which have one code: a database always has its
+   * list.
+   */
+  private boolean exists() throws InterruptedException {
+    if (!found) {
+      try {
+        byte[] unused = ring.get(path("certificates?limit=1"));
+        found = true;
+      } catch (ClientException e) {
+        if (e.status() != NOT_FOUND) {
+          throw e;
+        }
+      }
+    }
+    return found;
+  }
+
   private Optional<byte[]> fetch(String resource) throws InterruptedException {
     try {
       return Optional.of(ring.get(path(resource)));
@@ -167,8 +186,7 @@ final class CaDatabase {
       if (e.status() != NOT_FOUND) {
         throw e;
       }
-      // A coordinator without these routes answers with the same code.
-      if (String.valueOf(e.getMessage()).contains("CA database")) {
+      if (exists()) {
         return Optional.empty();
       }
       throw new ClientException(

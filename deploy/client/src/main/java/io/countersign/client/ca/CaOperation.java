@@ -6,6 +6,7 @@ import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.CheckCodes;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Something that a CA asks its ring to sign. Nothing is sent before {@link #run}. Not safe for
@@ -115,12 +115,12 @@ public final class CaOperation<T> {
                     signed -> value.set(finish(pending.items(), signed, sink)));
         RequestStatus status = reply.result().status();
         if (reply.outcome() != Outcome.REFUSED
-            || !isOvertaken(status.reason())
+            || !isOvertaken(CheckCodes.of(status))
             || !mayRetry(attempt, end)) {
           return new CaResult<>(Optional.ofNullable(value.get()), Optional.of(status));
         }
       } catch (ClientException e) {
-        if (!isOvertaken(e.getMessage()) || !mayRetry(attempt, end)) {
+        if (!isOvertaken(CheckCodes.of(e)) || !mayRetry(attempt, end)) {
           throw e;
         }
       }
@@ -130,8 +130,8 @@ public final class CaOperation<T> {
     }
   }
 
-  private static boolean isOvertaken(@Nullable String refusal) {
-    return refusal != null && refusal.contains(CRL_ORDER);
+  private static boolean isOvertaken(String check) {
+    return check.equals(CRL_ORDER);
   }
 
   private static boolean mayRetry(int attempt, Deadline end) {
@@ -211,7 +211,7 @@ public final class CaOperation<T> {
     public ClientException rejected(ClientException e) throws IOException {
       boolean rejected = e.status() / 100 == 4 && !e.transientFailure();
       // A request that was sent before may hold approvals.
-      if (isOvertaken(e.getMessage()) || (rejected && !resumed)) {
+      if (isOvertaken(CheckCodes.of(e)) || (rejected && !resumed)) {
         forget();
       } else if (rejected && file.isPresent()) {
         notes.accept("to make a new request, delete " + file.get());

@@ -21,7 +21,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.ClosedChannelException;
-import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -128,7 +127,7 @@ public final class CoordinatorConnection {
     try {
       got = exchange(http, request, maxAnswer);
     } catch (IOException e) {
-      if (!isUnpinned(e) || !fetchRecords()) {
+      if (!CheckCodes.ofTls(e).equals("tls:pin") || !fetchRecords()) {
         throw unreachable(e);
       }
       try {
@@ -156,16 +155,6 @@ public final class CoordinatorConnection {
     } catch (IllegalArgumentException e) {
       throw new IOException("the head of the answer cannot be read", e);
     }
-  }
-
-  private static boolean isUnpinned(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof CertificateException
-          && String.valueOf(cause.getMessage()).startsWith("tls:pin")) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /**
@@ -231,16 +220,19 @@ public final class CoordinatorConnection {
     // The HTTP client reports a refused connection as a closed channel.
     String message = root instanceof ClosedChannelException ? "no connection" : Causes.of(root);
     String reason = root instanceof TimeoutException ? "no answer in time" : message;
-    return new ClientException(
-        "unreachable",
-        0,
-        "the coordinator at "
-            + base
-            + " cannot be reached ("
-            + reason
-            + (requester == null
-                ? "): check your network, and ask an administrator whether the ring runs and your"
-                    + " connection file is current"
-                : "): see countersign status, or start the ring with countersign up"));
+    ClientException failure =
+        new ClientException(
+            "unreachable",
+            0,
+            "the coordinator at "
+                + base
+                + " cannot be reached ("
+                + reason
+                + (requester == null
+                    ? "): check your network, and ask an administrator whether the ring runs and your"
+                        + " connection file is current"
+                    : "): see countersign status, or start the ring with countersign up"));
+    failure.initCause(cause);
+    return failure;
   }
 }

@@ -61,7 +61,7 @@ public final class Coordinators {
    * then fails with the answer of a coordinator, if the last round got one, because that says why.
    */
   public <T> T call(Call<T> call) throws InterruptedException {
-    long end = System.nanoTime() + FAILOVER.toNanos();
+    Deadline end = Deadline.after(FAILOVER);
     List<CoordinatorConnection> all = connections;
     int count = all.size();
     ClientException answer = null;
@@ -82,7 +82,7 @@ public final class Coordinators {
           answer = e;
           answeredAt = tries;
         }
-        if (tries >= count && System.nanoTime() > end) {
+        if (tries >= count && end.hasPassed()) {
           throw answer != null && tries - answeredAt < count ? answer : e;
         }
         if (tries % count == 0) {

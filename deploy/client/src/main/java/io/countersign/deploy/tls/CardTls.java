@@ -52,7 +52,7 @@ public final class CardTls {
               X509Certificate @Nullable [] chain, @Nullable String type, @Nullable SSLEngine engine)
               throws CertificateException {
             if (chain == null || chain.length != 1 || !pinned.test(chain[0])) {
-              throw new CertificateException("tls:pin: " + otherwise);
+              throw PinningException.rejection("tls:pin", otherwise);
             }
           }
 

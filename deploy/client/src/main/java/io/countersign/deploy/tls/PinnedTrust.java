@@ -44,10 +44,10 @@ final class PinnedTrust extends EngineTrust {
             .or(() -> partyOfKey(certificate.getPublicKey()))
             .orElseThrow(
                 () ->
-                    new CertificateException(
-                        "tls:pin: no party of ring " + ring.name() + " has this certificate"));
+                    PinningException.rejection(
+                        "tls:pin", "no party of ring " + ring.name() + " has this certificate"));
     if (party.revoked()) {
-      throw new CertificateException("tls:revoked: " + party.name() + " is revoked");
+      throw PinningException.rejection("tls:revoked", "" + party.name() + " is revoked");
     }
     requireUsable(party, certificate);
     return party;
@@ -66,9 +66,9 @@ final class PinnedTrust extends EngineTrust {
     Instant from = shown.getNotBefore().toInstant();
     Instant to = shown.getNotAfter().toInstant();
     if (now.isBefore(from) || (now.isAfter(to) && isSuperseded(party, shown, now))) {
-      throw new CertificateException(
-          "tls:validity: the certificate of %s is valid from %s to %s"
-              .formatted(party.name(), from, to));
+      throw PinningException.rejection(
+          "tls:validity",
+          "the certificate of %s is valid from %s to %s".formatted(party.name(), from, to));
     }
   }
 
@@ -98,7 +98,7 @@ final class PinnedTrust extends EngineTrust {
       throws CertificateException {
     Ring.Party party = party(only(chain));
     if (engine == null || engine.getPeerHost() == null) {
-      throw new CertificateException("tls:address: the server's address is unknown");
+      throw PinningException.rejection("tls:address", "the server's address is unknown");
     }
     try {
       policy.requireAnswering(party, engine.getPeerHost(), engine.getPeerPort());
@@ -110,8 +110,9 @@ final class PinnedTrust extends EngineTrust {
   private static X509Certificate only(X509Certificate @Nullable [] chain)
       throws CertificateException {
     if (chain == null || chain.length != 1) {
-      throw new CertificateException(
-          "tls:pin: need one self-signed certificate, got "
+      throw PinningException.rejection(
+          "tls:pin",
+          "need one self-signed certificate, got "
               + (chain == null ? 0 : chain.length)
               + " certificates");
     }

@@ -82,6 +82,13 @@ class CertificateAuthorityTest {
   }
 
   @Test
+  void aCoordinatorWithoutADatabaseIsNotTakenForAnEmptyOne() throws Exception {
+    assertThat(on("ca", 0).newestCrl()).isEmpty();
+    ring.hasDatabase = false;
+    assertThatThrownBy(() -> on("ca", 0).newestCrl()).hasMessageContaining("keeps no CA database");
+  }
+
+  @Test
   void nothingOutlivesTheIssuer() {
     CertificateRequest request = KEY.withSubject("CN=a.example.com");
     assertThat(done(on("ca", 50).issue(request, SERVER)).get(0).getNotAfter())

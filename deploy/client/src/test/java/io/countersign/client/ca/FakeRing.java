@@ -31,6 +31,7 @@ final class FakeRing implements CaRing {
   /** Answers by path. */
   final TreeMap<String, Object> stored = new TreeMap<>();
 
+  boolean hasDatabase = true;
   final List<String> cancelled = new ArrayList<>();
   final List<String> requestKeys = new ArrayList<>();
   boolean approving = true;
@@ -66,6 +67,9 @@ final class FakeRing implements CaRing {
 
   @Override
   public byte[] get(String path) {
+    if (!hasDatabase) {
+      throw new ClientException("not-found", 404, "no such path");
+    }
     if (path.contains("?")) {
       String prefix = path.substring(0, path.indexOf('?')) + "/";
       String next =

@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ClientException;
+import io.countersign.client.internal.CheckCodes;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.protocol.offline.Subject;
@@ -19,8 +20,8 @@ import java.time.Duration;
  */
 public record RawSigning(
     Session session, PendingRequests.Spec spec, SignatureOutput target, boolean bundle) {
-  /** Part of the first release's answer to a request whose size is zero or unknown. */
-  private static final String FIRST_RELEASE_SIZE_REFUSAL = "size must be at least 1 octet";
+  /** The code for a malformed request. To the first release, a size below 1 makes it one. */
+  private static final String MALFORMED = "request";
 
   /** Submits or resumes the request, waits, and writes the result. */
   public Reply run(Duration wait) throws IOException, InterruptedException {
@@ -28,7 +29,7 @@ public record RawSigning(
     try {
       return session.operation(spec).run(wait, session.requestProgress(), this::deliver);
     } catch (ClientException e) {
-      if (String.valueOf(e.getMessage()).contains(FIRST_RELEASE_SIZE_REFUSAL)) {
+      if (spec.size() < 1 && CheckCodes.of(e).equals(MALFORMED)) {
         throw new AdminException(
             Reason.REFUSED,
             "this ring's coordinator is too old to sign a digest or an empty file: upgrade the"
