@@ -178,6 +178,11 @@ public final class OutputFile {
     return existing == Existing.REPLACE;
   }
 
+  /** Returns this destination with permission to replace whatever it holds. */
+  public OutputFile forced() {
+    return new OutputFile(name, path, kind, Existing.REPLACE);
+  }
+
   public boolean isStandardOutput() {
     return kind == Kind.STANDARD_OUTPUT;
   }

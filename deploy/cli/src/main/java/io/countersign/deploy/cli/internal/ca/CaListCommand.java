@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.admin.internal.ca.CertificateFiles;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.IssuedCertificate;
 import io.countersign.deploy.cli.ExitCode;
@@ -37,7 +38,7 @@ final class CaListCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (CertificateAuthority ca = options.open()) {
       if (!serial.isEmpty()) {
-        print(CertificateFiles.stored(ca, serial));
+        print(CertificateFiles.stored(ca, serial, Console::say));
       } else if (options.json()) {
         List<Map<String, Object>> rows = new ArrayList<>();
         ca.list(issued -> rows.add(fields(issued)));

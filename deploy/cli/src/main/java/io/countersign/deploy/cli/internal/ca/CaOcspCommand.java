@@ -1,31 +1,20 @@
 package io.countersign.deploy.cli.internal.ca;
 
-import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.client.ca.CaOperation;
-import io.countersign.client.ca.CaResult;
+import io.countersign.admin.internal.ca.CertificateFiles;
+import io.countersign.admin.internal.ca.OcspFolder;
 import io.countersign.client.ca.CertificateAuthority;
-import io.countersign.client.ca.OcspResponse;
-import io.countersign.client.ca.RevocationList;
-import io.countersign.client.ca.internal.OcspStatus;
-import io.countersign.client.internal.PendingFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.io.InputStream;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,7 +32,6 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class CaOcspCommand implements Callable<Integer> {
-  private static final int MAX_RESPONSE_BYTES = 64 * 1024;
 
   @Mixin private CaOptions options = new CaOptions();
 
@@ -91,91 +79,34 @@ final class CaOcspCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.LOCAL, directory + " is a file: name a directory");
     }
     try (CertificateAuthority ca = options.open()) {
-      Map<BigInteger, X509Certificate> due = new LinkedHashMap<>();
-      certificates(ca).forEach(certificate -> due.put(certificate.getSerialNumber(), certificate));
-      requireNoneForgotten(ca, due.keySet());
-      Optional<Path> pending = Optional.of(directory.resolve(options.key() + PendingFile.SUFFIX));
-      List<Map<String, Object>> written = new ArrayList<>();
-      CaResult<List<OcspResponse>> result;
-      do {
-        List<X509Certificate> batch =
-            due.values().stream().limit(CertificateAuthority.MAX_OCSP_RESPONSES).toList();
-        CaOperation<List<OcspResponse>> operation = ca.ocsp(batch, lifetime);
-        Files.createDirectories(directory);
-        batch.forEach(certificate -> target(certificate.getSerialNumber()));
-        result = signing.run(operation, pending, responses -> write(responses, written));
-        result.value().orElse(List.of()).forEach(response -> due.remove(response.serial()));
-      } while (result.value().isPresent() && !due.isEmpty());
+      OcspFolder folder = new OcspFolder(ca, options.key(), directory, files);
+      OcspFolder.Result result =
+          folder.renew(all ? folder.due(lifetime) : certificates(ca), lifetime, signing::run);
+      List<Map<String, String>> written =
+          result.written().stream()
+              .map(
+                  one ->
+                      Map.of(
+                          "serial",
+                          one.serial().toString(16),
+                          "status",
+                          one.revoked() ? "revoked" : "good"))
+              .toList();
       Console.say("responses written: " + written.size());
       return CaSigning.report(
-          result, directory.toString(), options.json(), last -> Map.of("responses", written));
+          result.last(),
+          directory.toString(),
+          options.json(),
+          last -> Map.of("responses", written));
     }
   }
 
   private List<X509Certificate> certificates(CertificateAuthority ca)
       throws IOException, InterruptedException {
-    if (all) {
-      return ca.ocspDue(this::present, lifetime.dividedBy(2));
-    }
     List<X509Certificate> certificates = new ArrayList<>(CertificateFiles.subjects(files));
     for (String serial : serials) {
-      certificates.add(CertificateFiles.stored(ca, serial));
+      certificates.add(CertificateFiles.stored(ca, serial, Console::say));
     }
     return certificates;
-  }
-
-  /** A database that lacks one revocation may lack others, so nothing is signed. */
-  private void requireNoneForgotten(CertificateAuthority ca, Set<BigInteger> due)
-      throws InterruptedException {
-    List<BigInteger> revoked =
-        due.stream()
-            .filter(
-                serial ->
-                    present(serial)
-                        .filter(response -> OcspStatus.isRevokedForGood(response.toByteArray()))
-                        .isPresent())
-            .toList();
-    Optional<RevocationList> crl = revoked.isEmpty() ? Optional.empty() : ca.newestCrl();
-    for (BigInteger serial : revoked) {
-      if (crl.flatMap(list -> list.find(serial)).isEmpty()) {
-        throw new CommandFailure(
-            ExitCode.INTEGRITY,
-            "%s says that the certificate is revoked, and the ring's newest CRL does not, as after a restore: run 'countersign ca crl --recover --key %s -o PUBLISHED_CRL', or revoke serial %s again"
-                .formatted(file(serial), options.key(), serial.toString(16)));
-      }
-    }
-  }
-
-  private Optional<Octets> present(BigInteger serial) {
-    if (!Files.isRegularFile(file(serial))) {
-      return Optional.empty();
-    }
-    try (InputStream in = Files.newInputStream(file(serial))) {
-      return Optional.of(Octets.of(in.readNBytes(MAX_RESPONSE_BYTES)));
-    } catch (IOException unreadable) {
-      return Optional.empty();
-    }
-  }
-
-  private void write(List<OcspResponse> responses, List<Map<String, Object>> written)
-      throws InterruptedException {
-    for (OcspResponse response : responses) {
-      target(response.serial()).write(response.encoded());
-      written.add(
-          Map.of(
-              "serial",
-              response.serial().toString(16),
-              "status",
-              response.revoked() ? "revoked" : "good"));
-    }
-  }
-
-  private OutputFile target(BigInteger serial) {
-    return OutputFile.of(
-        OutputFile.derived(file(serial).toString()), OutputFile.Existing.REPLACE, files);
-  }
-
-  private Path file(BigInteger serial) {
-    return directory.resolve(serial.toString(16) + ".der");
   }
 }

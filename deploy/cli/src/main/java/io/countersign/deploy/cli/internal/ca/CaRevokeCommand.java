@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.admin.internal.ca.CertificateFiles;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.RevocationReason;
 import io.countersign.client.ca.internal.SerialLookup;

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.token;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.token.TokenFile;
 import io.countersign.coordinator.TokenView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -17,14 +18,10 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.time.internal.Durations;
-import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.security.cert.CertificateEncodingException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,9 +42,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 public final class TokenCommands {
-  private static final String FORM = "countersign_[A-Za-z0-9_-]{43}";
   private static final int MOST_DAYS = 366;
-  private static final int OCTETS = 32;
 
   @Command(
       name = "create",
@@ -97,7 +92,7 @@ public final class TokenCommands {
                 CommandInputs.of(options))
             .apartFromJson(options.json());
     try (Session session = Session.open(options.existing())) {
-      Octets hash = Octets.of(text(file).getBytes(StandardCharsets.US_ASCII)).sha256();
+      Octets hash = TokenFile.hash(file);
       TokenView made = session.api().makeToken(name, hash, may, (int) days);
       if (options.json()) {
         Console.json(made);
@@ -123,26 +118,6 @@ public final class TokenCommands {
               + "/v1/health");
     }
     return ExitCode.DONE.code();
-  }
-
-  /**
-   * Returns the token that an earlier attempt left in the file, or generates and writes a new one.
-   */
-  private static String text(OutputFile file) throws InterruptedException {
-    Optional<Octets> content = file.content();
-    if (content.isPresent()) {
-      String kept = new String(content.get().toByteArray(), StandardCharsets.UTF_8).strip();
-      if (!kept.matches(FORM)) {
-        throw new CommandFailure(
-            ExitCode.LOCAL, file + " exists and holds no token: name another with --output");
-      }
-      return kept;
-    }
-    byte[] octets = new byte[OCTETS];
-    new SecureRandom().nextBytes(octets);
-    String token = "countersign_" + Base64.getUrlEncoder().withoutPadding().encodeToString(octets);
-    file.writePrivately(Octets.of((token + "\n").getBytes(StandardCharsets.US_ASCII)));
-    return token;
   }
 
   @Command(

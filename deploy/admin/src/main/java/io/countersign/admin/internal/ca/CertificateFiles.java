@@ -1,23 +1,23 @@
-package io.countersign.deploy.cli.internal.ca;
+package io.countersign.admin.internal.ca;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.internal.SerialLookup;
 import io.countersign.client.ca.internal.Serials;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the certificates that a command is about. */
-final class CertificateFiles {
+/** The certificates that a user names, by file or by serial number. */
+public final class CertificateFiles {
   private CertificateFiles() {}
 
   /** Leaves out the issuers that follow a certificate in its file, as in a server's full chain. */
-  static List<X509Certificate> subjects(List<Path> files) throws IOException {
+  public static List<X509Certificate> subjects(List<Path> files) throws IOException {
     List<X509Certificate> subjects = new ArrayList<>();
     for (Path file : files) {
       List<X509Certificate> all = CertificateAuthority.readCertificates(file);
@@ -31,15 +31,15 @@ final class CertificateFiles {
   }
 
   /** Fetches a certificate by its serial number, as the user typed it. */
-  static X509Certificate stored(CertificateAuthority ca, String serial)
+  public static X509Certificate stored(CertificateAuthority ca, String serial, Listener listener)
       throws InterruptedException {
     List<Serials.Typed> typed = List.of(Serials.typed(serial));
     return ca.certificate(
-            SerialLookup.resolve(ca, typed, /* allowUnknown= */ false, Console::say).get(0))
+            SerialLookup.resolve(ca, typed, /* allowUnknown= */ false, listener::progress).get(0))
         .orElseThrow(
             () ->
-                new CommandFailure(
-                    ExitCode.LOCAL,
+                new AdminException(
+                    Reason.LOCAL,
                     "this CA has no certificate with the serial number "
                         + serial
                         + ": see 'ca list'"));

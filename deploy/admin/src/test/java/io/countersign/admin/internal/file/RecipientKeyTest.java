@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.file;
+package io.countersign.admin.internal.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
-import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.protocol.testing.TestRing;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
