@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.install;
 
+import io.countersign.admin.AdminException;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -20,6 +21,8 @@ final class ArchiveInput extends InputStream {
   static <T> T decoded(Decoding<T> decoding) {
     try {
       return decoding.get();
+    } catch (AdminException refusal) {
+      throw refusal;
     } catch (IOException | RuntimeException e) {
       throw Refusals.damaged(e);
     }

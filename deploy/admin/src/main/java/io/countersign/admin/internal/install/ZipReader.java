@@ -30,7 +30,10 @@ final class ZipReader {
 
   static void read(Path file, FileTree tree) throws IOException {
     tree.requireRoomFor(zip64Entries(file));
-    try (ZipFile zip = ArchiveInput.decoded(() -> ZipFile.builder().setPath(file).get())) {
+    try (ZipChannel channel = new ZipChannel(file, tree::requireRoomFor);
+        ZipFile zip =
+            ArchiveInput.decoded(() -> ZipFile.builder().setSeekableByteChannel(channel).get())) {
+      channel.directoryRead();
       for (ZipArchiveEntry entry : Collections.list(zip.getEntries())) {
         add(zip, entry, tree);
       }
@@ -92,8 +95,8 @@ final class ZipReader {
   }
 
   /**
-   * Returns the count in a Zip64 end record, or 0. Only such an archive can have more than 65,535
-   * entries, all of which the library would read into memory.
+   * Returns the count in a Zip64 end record, or 0. It lets an honest archive of too many entries be
+   * refused unread.
    */
   private static long zip64Entries(Path file) throws IOException {
     byte[] tail;

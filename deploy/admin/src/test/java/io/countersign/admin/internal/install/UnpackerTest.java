@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.zip.Zip64Mode;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -298,6 +299,28 @@ class UnpackerTest {
     archive.putInt(0, 0x04034b50).putInt(4, 0x06064b50).putInt(4 + 56 + 20, 0x06054b50);
 
     refuses("limit of 8 entries", archive.putLong(4 + 32, 5_000_000).array());
+  }
+
+  @Test
+  void stopsReadingAZipsDirectoryAtTheLimitWhateverCountItStates() throws IOException {
+    Entry[] entries = new Entry[LIMITS.entries() + 1];
+    Arrays.setAll(entries, i -> file("f" + i, "x"));
+    assertThat(Archives.names(unpack(zip(Arrays.copyOf(entries, 8))))).hasSize(8);
+
+    // This entry would be the cause if the whole directory were read first.
+    entries[0] = file("../outside", "x");
+    for (Zip64Mode mode : List.of(Zip64Mode.Never, Zip64Mode.Always)) {
+      ByteBuffer archive =
+          ByteBuffer.wrap(zip(out -> out.setUseZip64(mode), entries))
+              .order(ByteOrder.LITTLE_ENDIAN);
+      int end = archive.limit() - 22;
+      archive.putShort(end + 8, (short) 1).putShort(end + 10, (short) 1);
+      if (mode == Zip64Mode.Always) {
+        int end64 = end - 20 - 56;
+        archive.putLong(end64 + 24, 1).putLong(end64 + 32, 1);
+      }
+      refuses("limit of 8 entries. Its publisher must pack fewer files", archive.array());
+    }
   }
 
   @Test
