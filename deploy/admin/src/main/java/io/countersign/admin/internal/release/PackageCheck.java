@@ -31,7 +31,7 @@ public final class PackageCheck {
       long most = Math.max(usual.bytes(), MOST_BYTES);
       contents = Unpacker.check(file, product, new Unpacker.Limits(most, usual.entries()));
     } catch (AdminException refused) {
-      // The exit code of a refusal would say that the ring was asked.
+      // The reason REFUSED would say that the ring was asked.
       throw new AdminException(Reason.LOCAL, String.valueOf(refused.getMessage()));
     }
     if (contents.bytes() > usual.bytes()) {

@@ -1,0 +1,120 @@
+package io.countersign.admin.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.agent.ApproverCard;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A restore on a machine that does not know the ring, up to the decryption. */
+class RestoreTest {
+  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final String DEVICE = "device-1";
+  private static final CustodianCards NO_CARDS = new CustodianCards(List.of());
+
+  private final Ring ring = MADE.freshRing();
+  private final BackupTrust trust =
+      new BackupTrust(List.of(ring.genesis().hex()), Optional.empty(), false);
+  private final List<ApproverCard.Agreement> cards =
+      List.of(Box.agreement(Box.freshKey()), Box.agreement(Box.freshKey()));
+  private final List<String> lines = new ArrayList<>();
+  @TempDir private Path home;
+
+  private Path backup() throws IOException {
+    List<Custody.Custodian> custodians =
+        cards.stream()
+            .map(
+                card ->
+                    new Custody.Custodian(
+                        "keeper-" + cards.indexOf(card),
+                        Octets.of(card.publicKey().getEncoded()).hex()))
+            .toList();
+    Custody.Copy copy =
+        CopyEntries.draft(
+            ring, ring.party(DEVICE).orElseThrow(), Custody.Copy.BACKUP, 2, custodians);
+    String record =
+        new TestPeople(MADE).take(ring, RingChange.of(ring).custody(custody -> custody.with(copy)));
+    BackupHeader header =
+        new BackupHeader(
+            1, ring.name(), ring.genesis().hex(), DEVICE, copy.id(), 1, 1, 2, List.of());
+    Path path = home.resolve("device.backup");
+    try (OutputStream out = Files.newOutputStream(path)) {
+      BackupFile.write(
+          out,
+          header,
+          custodians,
+          List.of(MADE.text(), record),
+          MADE.identity(DEVICE),
+          plain -> plain.write(1));
+    }
+    return path;
+  }
+
+  private Restore restore(Path... answers) {
+    return new Restore(home, ring.name(), trust, NO_CARDS, List.of(answers), lines::add);
+  }
+
+  @Test
+  void withoutCardsItAsksTheCustodiansAndOneAnswerIsTooFew() throws Exception {
+    List<Path> files = List.of(backup());
+    Release.Request asked = ((Restore.NeedsPieces) restore().parties(files, false)).request();
+    Release.Request read =
+        Restore.reviewRequest(
+            home, Files.write(home.resolve("request"), Json.write(asked)), lines::add);
+    assertThat(read.words()).isEqualTo(asked.words());
+    assertThat(lines).anyMatch(line -> line.contains("has no records of that ring"));
+
+    byte[] piece = KeyPieces.open(read.headers().get(0), cards.get(0)).orElseThrow();
+    Path answer = Files.write(home.resolve("answer"), Json.write(read.answer(List.of(piece))));
+    assertThatThrownBy(() -> restore(answer).parties(files, false))
+        .hasMessageContainingAll("needs 2", "has 1");
+    assertThat(RingFolder.of(home, ring.name()).nodeNames()).isEmpty();
+  }
+
+  @Test
+  void refusesWhatCannotSucceedBeforeAsking() throws IOException {
+    Path file = backup();
+
+    assertThatThrownBy(() -> restore().parties(List.of(file, file), false))
+        .hasMessageContaining("same party");
+    assertThatThrownBy(() -> restore().store(List.of(file), home.resolve("store")))
+        .hasMessageContaining("of a crypto service");
+  }
+
+  @Test
+  void verifyingJudgesByTheBackupsOwnRecordsAndSaysSo() throws Exception {
+    VerifiedBackup result =
+        VerifiedBackup.of(home, ring.name(), trust, List.of(backup()), NO_CARDS, lines::add).get(0);
+
+    assertThat(result.copy().current()).isTrue();
+    assertThat(result.opened()).isFalse();
+    assertThat(lines).singleElement().asString().contains("judged by record 1");
+  }
+
+  @Test
+  void aKeyIsRefreshedOnlyIfAllItsHoldersAreUp() throws IOException {
+    List<Ticket> tickets = List.of(Ticket.fresh(BackupFile.read(backup()).header()));
+    List<String> all = ring.parties(Role.DEVICE).stream().map(Ring.Party::name).toList();
+
+    assertThat(RestoreRecord.refreshable(ring, tickets, all, lines::add)).contains(TestRing.MAIN);
+    assertThat(RestoreRecord.refreshable(ring, tickets, all.subList(0, 2), lines::add)).isEmpty();
+  }
+}
