@@ -1,7 +1,5 @@
 package io.countersign.agent;
 
-import static io.countersign.protocol.internal.rehearsal.Answer.FAILED;
-
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -17,7 +15,6 @@ import io.countersign.protocol.internal.node.ContentReceiver;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.internal.node.NoticeLog;
-import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
@@ -36,14 +33,11 @@ import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.protocol.wire.WireException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,9 +50,8 @@ import org.jspecify.annotations.Nullable;
  * HaltedAgentNode}.
  */
 public final class AgentNode {
-  private static final int REQUEST_ID_BYTES = 32;
+  static final int REQUEST_ID_BYTES = 32;
   private static final String REFUSED = "refused";
-  private static final int ANSWERS_AT_ONCE = 16;
 
   private final ActorContext<Message> context;
   private final AgentSetup setup;
@@ -72,12 +65,7 @@ public final class AgentNode {
   private final Map<String, ActorRef<AgentActor.Message>> agents = new LinkedHashMap<>();
   private final HeadSpeaker speaker;
   private final ContentReceiver largeContent;
-
-  /** The answers that cards are computing, each as request id and agent. */
-  private final Set<List<Object>> answering = new HashSet<>();
-
-  /** True while a card answers a rehearsal. One at a time leaves the pool to approvals. */
-  private final AtomicBoolean rehearsing = new AtomicBoolean();
+  private final CardResponder responder;
 
   private HeadWitness heads;
 
@@ -108,7 +96,8 @@ public final class AgentNode {
 
   private record RecordLogged(Ring.Next next) implements Message {}
 
-  private record CardAnswered(
+  /** A card has computed an unlock answer, or failed to. */
+  record CardAnswered(
       String to,
       AgentProtocol.AskAnswer ask,
       @Nullable UnlockAnswer answer,
@@ -147,6 +136,7 @@ public final class AgentNode {
             setup.ring(),
             setup.records(),
             context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
+    this.responder = new CardResponder(context, setup, hosted, signers, log, this::logRefusal);
     this.speaker = HeadSpeaker.of(setup.name(), setup.identity());
     this.heads = setup.history().heads();
   }
@@ -210,7 +200,7 @@ public final class AgentNode {
         .onMessage(FromWire.class, this::onWire)
         .onMessage(Answer.class, m -> send(m.to(), m.message()))
         .onMessage(Noted.class, this::onNoted)
-        .onMessage(CardAnswered.class, this::onCardAnswered)
+        .onMessage(CardAnswered.class, responder::onCardAnswered)
         .onMessage(Flush.class, m -> onFlush())
         .onMessage(Recorded.class, m -> onRecorded())
         .onMessage(RecordStored.class, this::onRecordStored)
@@ -245,10 +235,10 @@ public final class AgentNode {
         return forwarded ? Behaviors.same() : onAskWithoutCard(opened.from(), next.ask());
       }
       if (opened.message() instanceof AgentProtocol.AskAnswer ask) {
-        return onAskAnswer(opened.from(), ask);
+        return responder.onAskAnswer(opened.from(), ask);
       }
       if (opened.message() instanceof AgentProtocol.RehearseCard ask) {
-        return onRehearse(opened.from(), ask.question());
+        return responder.onRehearse(opened.from(), ask.question());
       }
       if (opened.message() instanceof AgentProtocol.AgentProbe probe) {
         return send(opened.from(), state(probe.id()));
@@ -269,82 +259,6 @@ public final class AgentNode {
         release.run();
       }
     }
-  }
-
-  private Behavior<Message> onAskAnswer(String from, AgentProtocol.AskAnswer ask) {
-    ApproverCard card =
-        hosted.stream()
-            .map(HostedAgent::card)
-            .filter(
-                one -> one.name().equals(ask.agent()) && ask.request().length() == REQUEST_ID_BYTES)
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new WireException(
-                        "wire:payload", "malformed request id, or no such card on this node"));
-    if (answering.size() < ANSWERS_AT_ONCE && answering.add(List.of(ask.request(), ask.agent()))) {
-      Ring ring = setup.ring().snapshot();
-      context.pipeToSelf(
-          signers.run(() -> CardAnswers.ofMachine(ring, card, ask, setup.clock().instant())),
-          (answer, failure) -> new CardAnswered(from, ask, answer, failure));
-    }
-    return Behaviors.same();
-  }
-
-  /** Sends an unlock answer once the log says that it was given (I7). */
-  private Behavior<Message> onCardAnswered(CardAnswered done) {
-    AgentProtocol.AskAnswer ask = done.ask();
-    UnlockAnswer answer = done.answer();
-    answering.remove(List.of(ask.request(), ask.agent()));
-    if (answer == null) {
-      Throwable failure = Objects.requireNonNull(done.failure());
-      Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-      String check = cause instanceof EvidenceException e ? e.check() : "card";
-      logRefusal(new Effect.Note(ask.request(), check, String.valueOf(cause.getMessage())));
-      return Behaviors.same();
-    }
-    LogEntry entry =
-        LogEntry.of(
-            "unlock-answered",
-            ask.request().hex(),
-            Map.of("agent", ask.agent(), "device", ask.device(), "offer", answer.offer().hex()));
-    var reply = new AgentProtocol.Answered(ask.request(), ask.device(), answer);
-    context.pipeToSelf(
-        log.submit(List.of(entry)),
-        (written, failure) ->
-            failure == null ? new Answer(done.to(), reply) : new LogLost(failure));
-    return Behaviors.same();
-  }
-
-  /** Sends a card's proof once the log says that it was given (I7). */
-  private Behavior<Message> onRehearse(String from, Question question) {
-    Optional<ApproverCard> card =
-        hosted.stream()
-            .map(HostedAgent::card)
-            .filter(one -> one.name().equals(question.party()))
-            .findFirst();
-    if (card.isEmpty() || !question.wellFormed() || !rehearsing.compareAndSet(false, true)) {
-      return Behaviors.same();
-    }
-    LogEntry entry =
-        LogEntry.of(
-            "node-rehearsed", question.challenge().hex(), Map.of("agent", question.party()));
-    context.pipeToSelf(
-        signers
-            .run(() -> CardAnswers.rehearse(setup.ring(), card.get(), question))
-            .exceptionally(
-                failure ->
-                    question.unproved(
-                        FAILED,
-                        String.valueOf(
-                            Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
-            .thenCompose(answer -> log.submit(List.of(entry)).thenApply(written -> answer))
-            .whenComplete((answer, failure) -> rehearsing.set(false)),
-        (answer, failure) ->
-            failure == null
-                ? new Answer(from, new AgentProtocol.CardRehearsed(answer))
-                : new LogLost(Objects.requireNonNullElse(failure.getCause(), failure)));
-    return Behaviors.same();
   }
 
   private static Runnable both(Runnable first, Runnable second) {

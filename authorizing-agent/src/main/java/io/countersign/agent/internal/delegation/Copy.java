@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.internal.delegation.DelegationCertificat
 import io.countersign.protocol.internal.unlock.SealedBox;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -194,5 +195,12 @@ record Copy(
   Copy ending(String reason, Outcome answer) {
     return new Copy(
         v, principal, serial, certificate, enrolment, Wrapping.NONE, used, reason, answer);
+  }
+
+  /** Returns the fields of a log entry about this copy, in a map that may be changed. */
+  Map<String, Object> logFields(Map<String, Object> more) {
+    Map<String, Object> all = new HashMap<>(more);
+    all.putAll(Map.of("agent", principal(), "serial", serial(), "delegation", id()));
+    return all;
   }
 }

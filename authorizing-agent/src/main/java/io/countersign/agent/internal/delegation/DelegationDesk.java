@@ -17,10 +17,7 @@ import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,9 +34,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   /** The most certificates of one person that have a copy of the key at a time. */
   private static final int MAX_OPEN = 16;
 
-  private static final String USED_UP = "is used up: its count was ";
   private static final int MAX_HOLDERS = 32;
-  private static final Duration TIDY_EVERY = Duration.ofHours(1);
 
   /** The node around the desk. Its methods must not lock the {@link HeldKeyService}. */
   public interface Host {
@@ -60,7 +55,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   private final Host host;
   private final InstantSource clock;
   private final Copies copies;
-  private Instant tidied = Instant.EPOCH;
+  private final CopyEndings endings;
 
   /**
    * @param history must receive every entry of the node's audit log
@@ -74,6 +69,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
     this.host = host;
     this.clock = clock;
     this.copies = new Copies(node);
+    this.endings = new CopyEndings(this.folder, history, copies, host::audit, clock);
   }
 
   /** Returns the handlers by path. They take untrusted JSON and throw {@link EvidenceException}. */
@@ -120,8 +116,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
     host.audit(
         LogEntry.of(
             "delegation-installed",
-            fields(
-                copy,
+            copy.logFields(
                 Map.of(
                     "delegates",
                     terms.names(),
@@ -145,7 +140,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
     require(
         copy.hasEnded() || !copy.isUsedUp() || copy.used().contains(said.request()),
         "delegation:ended",
-        "the delegation of " + copy.principal() + " " + usedUp(copy));
+        "the delegation of " + copy.principal() + " " + CopyEndings.usedUp(copy));
     if (!isLastUse(copy, said)) {
       requireInForce(copy);
     }
@@ -168,8 +163,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
           LogEntry.of(
               DeskHistory.STATEMENT,
               said.request(),
-              fields(
-                  copy,
+              copy.logFields(
                   Map.of(
                       "delegate",
                       said.agent(),
@@ -235,10 +229,6 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
     copies.wrap(copy, key, people, waiting, ring, folder::write);
   }
 
-  private static String usedUp(Copy copy) {
-    return USED_UP + copy.used().size();
-  }
-
   private static boolean isLastUse(Copy copy, Statement said) {
     return copy.last().signers().contains(said.agent())
         && said.act().equals(Statement.APPROVE)
@@ -253,8 +243,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
         LogEntry.of(
             "delegation-used",
             ballot.request(),
-            fields(
-                copy,
+            copy.logFields(
                 Map.of(
                     "delegates",
                     outcome.signers(),
@@ -271,7 +260,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
       copy = counted;
     }
     if (copy.isUsedUp() && motion.approves() && copy.lastRequest().equals(ballot.request())) {
-      end(copy, usedUp(copy), outcome);
+      endings.end(copy, CopyEndings.usedUp(copy), outcome);
     } else {
       wrap(copy, key, copy.people(motion.ring()), motion.ring());
     }
@@ -299,7 +288,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
         "delegation:statement",
         "only " + copy.principal() + " can revoke this delegation");
     if (!copy.hasEnded() || !copy.last().equals(Outcome.NOTHING)) {
-      end(copy, "is revoked", Outcome.NOTHING);
+      endings.end(copy, "is revoked", Outcome.NOTHING);
     }
     return Outcome.done(List.of(), List.of(copy.certificate()), List.of());
   }
@@ -334,7 +323,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
               List.of(),
               clock.instant().getEpochSecond());
       Copy copy = Copy.of(key, "", enrolment.held(node, call.service()).sign(key::sign));
-      host.audit(LogEntry.of("role-created", fields(copy, Map.of("holders", call.holders()))));
+      host.audit(LogEntry.of("role-created", copy.logFields(Map.of("holders", call.holders()))));
       wrap(copy, key, call.holders(), ring);
       return new DeskCalls.RoleKey(copy.enrolment());
     }
@@ -357,7 +346,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
         call.key(),
         ring,
         key -> {
-          host.audit(LogEntry.of("role-shared", fields(copy, Map.of("holders", holders))));
+          host.audit(LogEntry.of("role-shared", copy.logFields(Map.of("holders", holders))));
           wrap(copy, key, holders, ring);
           return Outcome.done(holders, List.of(), List.of());
         });
@@ -367,7 +356,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   public synchronized void destroyed(String name, String serial) {
     for (Copy copy : folder.copies()) {
       if (copy.serial().equals(serial) && !copy.hasEnded()) {
-        end(copy, "ended when the key was destroyed", Outcome.NOTHING);
+        endings.end(copy, "ended when the key was destroyed", Outcome.NOTHING);
       }
     }
   }
@@ -376,58 +365,20 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
    * Destroys the copies that have ended, and forgets what has expired. Call it every few seconds.
    */
   public synchronized void sweep() {
-    Ring ring = current.snapshot();
-    Instant now = clock.instant();
-    List<Copy> all = folder.copies().stream().map(copy -> endIfDue(copy, ring)).toList();
-    copies.dropExpiredPieces(now);
-    if (now.isAfter(tidied.plus(TIDY_EVERY))) {
-      tidied = now;
-      folder.deleteExpiredBallots(now);
-      long past = now.minus(TIDY_EVERY).getEpochSecond();
-      all.stream()
-          .filter(copy -> copy.terms().filter(terms -> terms.until() < past).isPresent())
-          .forEach(folder::delete);
-    }
+    endings.sweep(current.snapshot());
   }
 
   private Copy copy(String principal, String certificate, Ring ring) {
     return folder
         .copy(DeskCalls.copyId(principal, certificate))
         .map(history::completed)
-        .map(copy -> endIfDue(copy, ring))
+        .map(copy -> endings.endIfDue(copy, ring))
         .orElseThrow(
             () ->
                 new EvidenceException(
                     DeskCalls.UNKNOWN,
                     "node %s has no key for this delegation of %s: it has ended, or must be made again"
                         .formatted(node, principal)));
-  }
-
-  private Copy endIfDue(Copy copy, Ring ring) {
-    // A last use that is only in the log must stay repeatable; the count refuses any other.
-    Optional<String> logged =
-        history.ending(copy).filter(why -> !why.equals(copy.ended()) && !why.startsWith(USED_UP));
-    if (logged.isPresent()) {
-      return end(copy, logged.get(), Outcome.NOTHING);
-    }
-    if (!copy.hasEnded() && copy.terms().filter(history::precedesGap).isPresent()) {
-      return end(copy, "ended with a rollback of the node's disk", Outcome.NOTHING);
-    }
-    return copy.hasEnded()
-        ? copy
-        : copy.due(ring, clock.instant())
-            .map(reason -> end(copy, reason, Outcome.NOTHING))
-            .orElse(copy);
-  }
-
-  private Copy end(Copy copy, String reason, Outcome last) {
-    Copy ended = copy.ending(reason, last);
-    Map<String, Object> fields = fields(copy, Map.of("reason", reason));
-    copy.terms().ifPresent(terms -> fields.put("until", terms.until()));
-    host.audit(LogEntry.of(DeskHistory.ENDED, fields));
-    folder.write(ended);
-    copies.forget(copy);
-    return ended;
   }
 
   private static void requireInForce(Copy copy) {
@@ -448,12 +399,6 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
         "delegation:node",
         "the key of %s is locked at %s: see 'countersign card unlock'"
             .formatted(copy.principal(), node));
-  }
-
-  private static Map<String, Object> fields(Copy copy, Map<String, Object> more) {
-    Map<String, Object> all = new HashMap<>(more);
-    all.putAll(Map.of("agent", copy.principal(), "serial", copy.serial(), "delegation", copy.id()));
-    return all;
   }
 
   private static void require(boolean holds, String check, String detail) {
