@@ -38,7 +38,8 @@ public final class CheckCodes {
     return "";
   }
 
-  private static String ofRefusal(String refusal) {
+  /** Returns the code of a refusal as it was sent; empty if it has none. */
+  public static String ofRefusal(String refusal) {
     Matcher code = REFUSAL.matcher(refusal);
     return code.lookingAt() ? code.group(1) : "";
   }

@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.agent.internal.delegation.DeskCalls.Matter;
 import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.client.internal.CheckCodes;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
@@ -105,7 +106,8 @@ public final class PreparedApproval {
         return new Decision(
             sheet.about(asked.now(person.inbox().approveAll(id, approvals))), outcome);
       } catch (ApiException e) {
-        if (tries == MOST_TRIES || !String.valueOf(e.getMessage()).startsWith(CHAIN)) {
+        if (tries == MOST_TRIES
+            || !CheckCodes.ofRefusal(String.valueOf(e.getMessage())).equals(CHAIN)) {
           throw e;
         }
       }

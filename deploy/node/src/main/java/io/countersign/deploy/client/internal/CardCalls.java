@@ -2,6 +2,7 @@ package io.countersign.deploy.client.internal;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.client.ClientException;
+import io.countersign.client.internal.CheckCodes;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.protocol.evidence.AgentCall;
 import io.countersign.protocol.evidence.Json;
@@ -51,7 +52,7 @@ public final class CardCalls {
   }
 
   private static boolean isReplay(ClientException refusal) {
-    return String.valueOf(refusal.getMessage()).startsWith("call:replayed");
+    return CheckCodes.ofRefusal(String.valueOf(refusal.getMessage())).equals("call:replayed");
   }
 
   private byte[] sendOnce(CoordinatorConnection line, String target, String evidence, Duration wait)

@@ -2,6 +2,7 @@ package io.countersign.deploy.client.internal;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.client.ClientException;
+import io.countersign.client.internal.CheckCodes;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.deploy.config.internal.ConnectionFile;
@@ -142,7 +143,8 @@ public final class CardConnection {
     try {
       return failover.call(call);
     } catch (ClientException e) {
-      if (e.status() != UNAUTHORIZED || !String.valueOf(e.getMessage()).startsWith("call:card")) {
+      if (e.status() != UNAUTHORIZED
+          || !CheckCodes.ofRefusal(String.valueOf(e.getMessage())).equals("call:card")) {
         throw e;
       }
       throw new ClientException(
@@ -159,7 +161,7 @@ public final class CardConnection {
   }
 
   private static boolean isUnpinned(ClientException failure) {
-    return failure.status() == 0 && String.valueOf(failure.getMessage()).contains("(tls:");
+    return failure.status() == 0 && !CheckCodes.ofTls(failure).isEmpty();
   }
 
   private static CoordinatorConnection connect(ConnectionFile.Coordinator to, SSLContext tls) {
