@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.history;
 
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.countersign.admin.internal.policy.Changes;
 import io.countersign.protocol.evidence.Ring;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Map;
  * @param certificates when each party's TLS certificate expires, also if the party is revoked
  * @param cards when each approver's card expires
  */
+@JsonPropertyOrder({"cards", "certificates", "hash", "record", "revoked", "ring"})
 public record RecordSummary(
     String ring,
     long record,
