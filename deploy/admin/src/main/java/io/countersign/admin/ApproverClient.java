@@ -1,5 +1,7 @@
 package io.countersign.admin;
 
+import static io.countersign.admin.Failures.translating;
+
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.card.Cards;
 import io.countersign.admin.internal.inbox.Approver;
@@ -9,15 +11,10 @@ import io.countersign.admin.internal.inbox.DocumentCheck;
 import io.countersign.admin.internal.inbox.InboxListing;
 import io.countersign.admin.internal.inbox.PreparedApproval;
 import io.countersign.agent.ApproverCard;
-import io.countersign.agent.CardException;
-import io.countersign.client.ClientException;
 import io.countersign.client.Outcome;
-import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.internal.CardConnection;
-import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.protocol.evidence.Dissent;
-import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PublicKey;
@@ -171,30 +168,5 @@ public final class ApproverClient implements AutoCloseable {
 
   private static Outcome outcome(Decision decision) {
     return decision.isPending() ? Outcome.PENDING : Outcome.DONE;
-  }
-
-  @FunctionalInterface
-  private interface Call<T> {
-    T run() throws IOException, InterruptedException;
-  }
-
-  private static <T> T translating(Call<T> call) throws IOException, InterruptedException {
-    try {
-      return call.run();
-    } catch (ApiException e) {
-      throw failure(e.refused() ? Reason.REFUSED : Reason.REMOTE, e);
-    } catch (ClientException e) {
-      throw failure(e.status() == 422 || e.status() == 403 ? Reason.REFUSED : Reason.REMOTE, e);
-    } catch (EvidenceException e) {
-      throw failure(Reason.INTEGRITY, e);
-    } catch (CardException | ConfigException e) {
-      throw failure(Reason.LOCAL, e);
-    }
-  }
-
-  private static AdminException failure(Reason reason, RuntimeException cause) {
-    AdminException failure = new AdminException(reason, String.valueOf(cause.getMessage()));
-    failure.initCause(cause);
-    return failure;
   }
 }

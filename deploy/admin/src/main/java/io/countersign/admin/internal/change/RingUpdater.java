@@ -59,6 +59,12 @@ public final class RingUpdater implements AutoCloseable {
     RingChange of(Ring ring);
   }
 
+  /** A call that changes the ring through an open updater. */
+  @FunctionalInterface
+  public interface Operation {
+    ChangeResult on(RingUpdater updater) throws IOException, InterruptedException;
+  }
+
   /** Further work of a change. */
   @FunctionalInterface
   public interface Step {

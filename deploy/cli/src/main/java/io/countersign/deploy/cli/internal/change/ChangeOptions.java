@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.change;
 
-import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -70,14 +69,8 @@ public final class ChangeOptions {
         options.existing(), settings(), confirmation.listener(options.isNonInteractive()));
   }
 
-  /** A library call that changes the ring. */
-  @FunctionalInterface
-  public interface Operation {
-    ChangeResult on(RingUpdater updater) throws IOException, InterruptedException;
-  }
-
   /** Opens the ring, runs an operation, prints its result and returns the exit code. */
-  public int run(RingOptions options, Operation operation)
+  public int run(RingOptions options, RingUpdater.Operation operation)
       throws IOException, InterruptedException {
     try (RingUpdater updater = open(options)) {
       return options.report(operation.on(updater));
