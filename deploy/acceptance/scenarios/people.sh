@@ -6,6 +6,7 @@
 steps=(
   cards ceremony approving ca batches unlocking rules held-cards delegation console accounts
   lost-card leaver added-device replaced-device refresh restored-devices restored-coordinator years-later tarball
+  java-program
 )
 people=$work/people
 
