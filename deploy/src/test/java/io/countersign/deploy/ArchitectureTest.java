@@ -240,6 +240,27 @@ class ArchitectureTest {
         .check(new ClassFileImporter().importPath(classesOf("deploy/client")));
   }
 
+  @Test
+  void theAdminLibraryKnowsNoTerminal() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage(ADMIN)
+            .and()
+            .doNotHaveSimpleName("Streams") // It writes the output file that is named "-".
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("picocli..", "io.countersign.deploy.cli..")
+            .orShould()
+            .accessField(System.class, "out")
+            .orShould()
+            .accessField(System.class, "err")
+            .orShould()
+            .callMethod(System.class, "console")
+            .orShould()
+            .callMethod(System.class, "exit", int.class));
+  }
+
   /** The launchers leave the lab off the class path, so nothing else may need it. */
   @Test
   void nothingDependsOnTheLab() {

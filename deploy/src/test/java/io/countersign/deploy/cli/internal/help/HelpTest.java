@@ -48,9 +48,9 @@ class HelpTest {
 
   @Test
   void helpCommandFindsNestedCommands() {
-    assertThat(output("help", "admin", "revoke"))
-        .startsWith("Usage: countersign admin revoke")
-        .isEqualTo(output("admin", "revoke", "--help"));
+    assertThat(output("help", "member", "revoke"))
+        .startsWith("Usage: countersign member revoke")
+        .isEqualTo(output("member", "revoke", "--help"));
     assertThat(output("help")).isEqualTo(output("--help"));
   }
 
@@ -58,7 +58,7 @@ class HelpTest {
   void suggestsSimilarCommandsAndOptions() throws Exception {
     assertThat(process(1, "aprove")).contains("unknown command 'aprove'", "Did you mean: approve");
     assertThat(process(1, "sing")).contains("Did you mean: sign?");
-    assertThat(process(1, "help", "admin", "revok")).contains("Did you mean: revoke");
+    assertThat(process(1, "help", "member", "revok")).contains("Did you mean: revoke");
     assertThat(process(1, "sign", "file", "--evidnce")).contains("Did you mean: --evidence?");
   }
 
@@ -67,10 +67,10 @@ class HelpTest {
     Path script =
         Files.writeString(directory.resolve("completion"), process(0, "completion", "bash"));
     String complete =
-        "source \"$0\"; COMP_LINE='countersign admin add-ag'; COMP_WORDS=($COMP_LINE);"
+        "source \"$0\"; COMP_LINE='countersign device repl'; COMP_WORDS=($COMP_LINE);"
             + " COMP_CWORD=2; _complete_countersign; echo \"${COMPREPLY[@]}\"";
 
-    assertThat(run(0, List.of("bash", "-c", complete, script.toString()))).isEqualTo("add-agent\n");
+    assertThat(run(0, List.of("bash", "-c", complete, script.toString()))).isEqualTo("replace\n");
     assertThat(process(0, "completion", "zsh")).contains("bashcompinit");
     assertThat(process(1, "completion", "fish")).contains("bash, zsh");
   }
@@ -82,10 +82,10 @@ class HelpTest {
     assertThat(directory.toFile().list())
         .hasSize((int) root().tree().count())
         .contains("countersign.1")
-        .doesNotContain("countersign-ceremony-deal.1");
-    assertThat(directory.resolve("countersign-admin-revoke.1"))
+        .doesNotContain("countersign-ring-ceremony-deal.1", "countersign-admin.1");
+    assertThat(directory.resolve("countersign-member-revoke.1"))
         .content()
-        .startsWith(".TH COUNTERSIGN-ADMIN-REVOKE 1")
+        .startsWith(".TH COUNTERSIGN-MEMBER-REVOKE 1")
         .contains("\\fB\\-\\-wait DURATION\\fR");
   }
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code countersign admin add-key}: adds keys to a running ring. */
 @Command(
-    name = "add-key",
+    name = "add",
     description = {
       "Add keys to a running ring, or replace its admin key.",
       "The devices receive their shares in a ceremony while they run. The admin key (swa)"

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code countersign admin export-key}: permits the export of one data key to one recipient. */
 @Command(
-    name = "export-key",
+    name = "allow-export",
     description = {
       "Permit the export of a data key of the crypto service.",
       "The label must be exportable in the policy. Once the record is active, 'countersign service"

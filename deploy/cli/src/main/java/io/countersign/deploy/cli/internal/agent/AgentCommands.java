@@ -2,7 +2,6 @@ package io.countersign.deploy.cli.internal.agent;
 
 import io.countersign.admin.internal.agent.Account;
 import io.countersign.admin.internal.agent.ConsoleNodes;
-import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
@@ -19,7 +18,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code countersign agent}: the accounts of the web consoles on this machine. */
 @Command(
-    name = "agent",
+    name = "account",
     description = {
       "Manage the people who use the web console.",
       "Run these commands on the machine of the agents' node that serves the console. See"
@@ -48,8 +47,7 @@ public final class AgentCommands {
 
     @Override
     public Integer call() throws IOException {
-      List<Account> accounts =
-          Account.all(new ConsoleNodes(new RingHome(options.home(), options.ring(), Console::say)));
+      List<Account> accounts = Account.all(new ConsoleNodes(options.parties()));
       if (options.json()) {
         Console.json(Map.of("accounts", accounts.stream().map(Account::view).toList()));
       } else if (accounts.isEmpty()) {
@@ -83,9 +81,7 @@ public final class AgentCommands {
 
     @Override
     public Integer call() throws IOException {
-      List<ConsoleNodes.Node> nodes =
-          new ConsoleNodes(new RingHome(options.home(), options.ring(), Console::say))
-              .serving(node);
+      List<ConsoleNodes.Node> nodes = new ConsoleNodes(options.parties()).serving(node);
       confirmation.require(
           List.of("The stored key of " + name + " will be erased, and cannot be restored."),
           options.isNonInteractive());

@@ -5,7 +5,6 @@ import io.countersign.admin.internal.agent.ConsoleNodes;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.admin.internal.policy.PersonChange;
 import io.countersign.deploy.cli.ExitCode;
@@ -80,11 +79,7 @@ final class AgentConsentCommand implements Callable<Integer> {
     if (propose ? !output.isEmpty() : !keys.isEmpty()) {
       throw Names.mistake("--key goes only with --propose, and --output only without it");
     }
-    Account account =
-        Account.named(
-            new ConsoleNodes(new RingHome(options.home(), options.ring(), Console::say))
-                .serving(node),
-            name);
+    Account account = Account.named(new ConsoleNodes(options.parties()).serving(node), name);
     if (!account.entry().consented()) {
       account = account.consent(phrase());
       Console.say("the phrase is right, and " + name + " can sign in");

@@ -12,14 +12,17 @@ import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +32,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = {
-      "Back up devices and other parties to custodians' cards.",
+      "Back up devices and other parties, or restore them.",
       "A record of the admin key names the copy and who can open it. Parties of this machine are then sealed, also while they run; for others, run 'backup seal' there. Without --custodians or --standby, a party's last copy is renewed.",
       "Example: countersign backup --all --custodians ada,ben,safe.enrol --need 2 -o /media/usb",
       ChangeOptions.EXITS
@@ -72,10 +75,36 @@ public final class BackupCommand implements Callable<Integer> {
       description = "Do not compare words. Use this only if you created the cards yourself.")
   private boolean accept;
 
+  /** Returns true if the arguments ask for a backup of parties, though one is called "restore". */
+  public static boolean namesOnlyParties(List<String> arguments) {
+    BackupCommand command = new BackupCommand();
+    try {
+      CommandLine.ParseResult parsed =
+          new CommandLine(command)
+              .setExpandAtFiles(false)
+              .setCaseInsensitiveEnumValuesAllowed(true)
+              .parseArgs(arguments.toArray(String[]::new));
+      return !parsed.isUsageHelpRequested()
+          && !parsed.isVersionHelpRequested()
+          && command.names.stream()
+              .skip(1)
+              .allMatch(
+                  name ->
+                      Name.isValid(name)
+                          && !name.equals("confirm")
+                          && Files.notExists(Path.of(name)));
+    } catch (CommandLine.ParameterException notForBackup) {
+      return false;
+    }
+  }
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (names.isEmpty() != all) {
       throw new CommandFailure(ExitCode.LOCAL, "name the parties to back up, or give --all");
+    }
+    if (names.contains("restore")) {
+      Console.say("'restore' is taken as the name of a party; to restore, name the backup files");
     }
     BackupPlan plan = new BackupPlan(names, custodians, need, standby);
     BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "ca",
     description = {
-      "Run a certification authority on a key of the ring.",
+      "Issue and revoke certificates, and renew CRLs.",
       "The ring keeps the CA's chain, its certificates and its newest CRL. A command that signs"
           + " exits with 4 while people decide; the same command then finishes from OUTPUT.pending."
     },

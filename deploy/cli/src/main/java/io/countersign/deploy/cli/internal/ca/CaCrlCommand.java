@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "crl",
     description = {
-      "Sign a fresh CRL, or fetch the newest.",
+      "Renew the CRL, or fetch the newest.",
       "Example: countersign ca crl --key ca --days 7 -o ca.crl"
     },
     mixinStandardHelpOptions = true)

@@ -43,7 +43,7 @@ final class DestroyCommand implements Callable<Integer> {
     Name.require("agent", name);
     RingHome.requireOwn(options.home());
     List<HeldKeyNodes.Node> here =
-        new HeldKeyNodes(new RingHome(options.home(), options.ring(), Console::say))
+        new HeldKeyNodes(options.parties())
             .all().stream().filter(one -> one.service().isPresent()).toList();
     if (here.isEmpty()) {
       throw new CommandFailure(

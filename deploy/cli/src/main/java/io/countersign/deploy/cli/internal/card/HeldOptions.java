@@ -1,11 +1,9 @@
 package io.countersign.deploy.cli.internal.card;
 
 import io.countersign.admin.internal.host.HeldKeyNodes;
-import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.internal.Invitation;
 import io.countersign.protocol.evidence.Name;
 import java.io.IOException;
@@ -51,7 +49,7 @@ public final class HeldOptions {
           "node %s is not on this machine: have its operator run 'countersign node invite NODE %s', and name that file with --invitation"
               .formatted(Name.printable(node), name));
     }
-    return new HeldKeyNodes(new RingHome(options.home(), options.ring(), Console::say))
+    return new HeldKeyNodes(options.parties())
         .invite(node, name, Clock.systemUTC().instant().plus(OWN_INVITATION));
   }
 }

@@ -5,7 +5,6 @@ import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.console.ConsoleNode;
-import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.policy.PersonChange;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.agent.internal.console.ConsoleFolder;
@@ -48,8 +47,7 @@ final class ConsoleVisit {
   /** Switches on the console of one node of a ring that has not started yet. */
   ConsoleVisit(RingOptions options) throws IOException {
     this.options = options;
-    ConsoleNodes nodes =
-        new ConsoleNodes(new RingHome(options.home(), options.ring(), Console::say));
+    ConsoleNodes nodes = new ConsoleNodes(options.parties());
     this.node = nodes.switchOn(nodes.all().get(0).name());
   }
 

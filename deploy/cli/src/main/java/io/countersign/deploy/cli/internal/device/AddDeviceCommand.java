@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code countersign admin add-device}: further devices, with shares of existing keys. */
 @Command(
-    name = "add-device",
+    name = "add",
     description = {
       "Add signing devices, and give them shares.",
       "In a local ring the command creates and starts them, with a guard, a message server and"

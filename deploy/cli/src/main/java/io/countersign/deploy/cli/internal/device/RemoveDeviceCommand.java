@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code countersign admin remove-device}: reshares a device's keys without it, and revokes it. */
 @Command(
-    name = "remove-device",
+    name = "remove",
     description = {
       "Remove signing devices, and make their shares useless.",
       "Their keys are reshared among the other devices, and then they are revoked. In a local ring"

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code countersign admin replace-device}: a new device in the place of an old one. */
 @Command(
-    name = "replace-device",
+    name = "replace",
     description = {
       "Replace a dead, stolen or old signing device.",
       "The new device gets a share of each of its keys, the admin key included, and the old one is"

@@ -10,6 +10,7 @@ import picocli.CommandLine.Parameters;
 /** {@code countersign completion}: prints picocli's completion script. */
 @Command(
     name = "completion",
+    hidden = true,
     description = {
       "Print a tab completion script for bash or zsh.",
       "To enable completion, add the example to ~/.bashrc, or to ~/.zshrc with 'zsh'.",

@@ -1,30 +1,23 @@
 package io.countersign.deploy.cli.internal.help;
 
 import java.util.List;
-import java.util.Map;
-import java.util.function.Supplier;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** Layout of {@code --help}: spaced paragraphs, and top-level commands under headings. */
-public final class HelpLayout {
+final class HelpLayout {
   private static final int NAME_COLUMN = 14;
 
   private HelpLayout() {}
 
-  /**
-   * Applies the layout to a command line and all its subcommands.
-   *
-   * @param groups the classes of the top-level commands by heading, in display order. Only their
-   *     annotations are read, so they need not be subcommands of {@code root}
-   */
-  public static void apply(CommandLine root, Supplier<Map<String, List<Class<?>>>> groups) {
+  /** Applies the layout to a command line and all its subcommands. */
+  static void apply(CommandLine root) {
     applyToTree(root);
     root.getCommandSpec().usageMessage().commandListHeading("");
-    root.getHelpSectionMap()
-        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> commands(groups.get()));
+    root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> commands());
   }
 
   private static void applyToTree(CommandLine command) {
@@ -53,20 +46,31 @@ public final class HelpLayout {
     return paragraph.replaceAll("(.{1," + (width - 1) + "})(?: |$)", "$1\n");
   }
 
-  private static String commands(Map<String, List<Class<?>>> groups) {
+  /** Lists the top-level commands from their annotations, without building them. */
+  private static String commands() {
     StringBuilder out = new StringBuilder();
-    groups.forEach(
-        (heading, commands) -> {
+    String heading = "";
+    for (CommandTable.Row row : CommandTable.below(List.of())) {
+      Optional<String> summary = row.isAlias() ? Optional.empty() : summary(row);
+      if (summary.isPresent()) {
+        if (!row.heading().equals(heading)) {
+          heading = row.heading();
           out.append('\n').append(heading).append(":\n");
-          for (Class<?> type : commands) {
-            Command command = type.getAnnotation(Command.class);
-            if (!command.hidden()) {
-              out.append(
-                  ("  %-" + NAME_COLUMN + "s%s\n")
-                      .formatted(command.name(), command.description()[0]));
-            }
-          }
-        });
-    return out.append("\nRun 'countersign help COMMAND' for details.\n").toString();
+        }
+        out.append(("  %-" + NAME_COLUMN + "s%s\n").formatted(row.name(), summary.get()));
+      }
+    }
+    return out
+        + "\nRun 'countersign help COMMAND' for details.\n"
+        + "For tab completion, see 'countersign help completion'.\n";
+  }
+
+  private static Optional<String> summary(CommandTable.Row row) {
+    return row.isGroup()
+        ? Optional.of(row.target())
+        : row.type()
+            .map(type -> type.getAnnotation(Command.class))
+            .filter(command -> !command.hidden())
+            .map(command -> command.description()[0]);
   }
 }

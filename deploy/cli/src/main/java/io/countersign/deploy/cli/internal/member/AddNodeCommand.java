@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code countersign admin add-node}: adds nodes that hold no shares. */
 @Command(
-    name = "add-node",
+    name = "add",
     description = {
       "Add nodes that hold no shares, such as a crypto service.",
       "Their join requests come from 'countersign node new'. Running nodes accept them without a"

@@ -1,7 +1,6 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.host.NodeEditor;
-import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -51,8 +50,7 @@ public final class ConfigureCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     boolean supervised =
-        new NodeEditor(new RingHome(options.home(), options.ring(), Console::say), name)
-            .configure(settings.settings(), card, pin);
+        new NodeEditor(options.parties(), name).configure(settings.settings(), card, pin);
     String result = supervised ? "is configured, and restarts" : "is configured: restart it";
     if (options.json()) {
       Console.json(Map.of("node", name, "result", result));

@@ -2,7 +2,6 @@ package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.host.HeldKeyNodes;
-import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -60,9 +59,7 @@ public final class InviteCommand implements Callable<Integer> {
                 List.of())
             .apartFromJson(options.json());
     file.requireReplaceable(content -> false);
-    Invitation invitation =
-        new HeldKeyNodes(new RingHome(options.home(), options.ring(), Console::say))
-            .invite(node, name, until);
+    Invitation invitation = new HeldKeyNodes(options.parties()).invite(node, name, until);
     file.writePrivately(Octets.of(HeldFiles.encode(invitation)));
     if (options.json()) {
       Console.json(

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code countersign admin replace-node}: gives a party that holds no shares new keys. */
 @Command(
-    name = "replace-node",
+    name = "replace",
     description = {
       "Give a node or requester new identity, agreement and TLS keys.",
       "Use it when its keys are lost, stolen or old. The join request comes from 'countersign node"

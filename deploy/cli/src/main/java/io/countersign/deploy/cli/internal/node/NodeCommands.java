@@ -4,7 +4,6 @@ import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.member.ConfigureCommand;
 import io.countersign.deploy.cli.internal.member.InstallCommand;
-import io.countersign.deploy.cli.internal.member.InviteCommand;
 import io.countersign.deploy.cli.internal.member.MovePassphraseCommand;
 import io.countersign.deploy.cli.internal.member.NewNodeCommand;
 import io.countersign.deploy.cli.internal.notify.NotifyCommand;
@@ -39,7 +38,6 @@ import picocli.CommandLine.Parameters;
       NewNodeCommand.class,
       InstallCommand.class,
       ConfigureCommand.class,
-      InviteCommand.class,
       MovePassphraseCommand.class,
       UpdateCommand.class,
       AcceptRollbackCommand.class,

@@ -36,7 +36,7 @@ public final class CardOptions {
   private Path pinFile = Path.of("");
 
   @Option(
-      names = "--agent",
+      names = {"--approver", "--agent"},
       paramLabel = "NAME",
       description = "Your approver name (default: the name on the card).")
   private String agent = "";

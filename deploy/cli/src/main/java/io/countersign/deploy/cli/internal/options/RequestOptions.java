@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Stack;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,12 +36,18 @@ public final class RequestOptions {
   private Duration wait = Duration.ZERO;
 
   @Option(
-      names = "--valid",
+      names = "--valid-for",
       paramLabel = "DURATION",
-      defaultValue = "24h",
       converter = DurationConverter.Hours.class,
       description = "Time that approvers have to decide (default: 24h; a bare number is hours).")
-  private Duration valid = Duration.ZERO;
+  private Duration valid = Duration.ofHours(24);
+
+  @Option(names = "--valid", hidden = true, converter = DurationConverter.Hours.class)
+  void earlierSpelling(@Nullable Duration given) {
+    if (given != null) {
+      valid = given;
+    }
+  }
 
   @Option(
       names = "--grant",

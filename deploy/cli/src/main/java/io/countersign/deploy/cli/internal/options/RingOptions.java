@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.options;
 
 import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -120,27 +121,15 @@ public final class RingOptions {
 
   /** Returns the ring's directory, and fails the command if this machine has no party of it. */
   public RingFolder existing() {
-    RingFolder folder = folder();
-    if (!folder.exists() && !folder.hasRequester() && folder.nodeNames().isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "there is no ring "
-              + ring()
-              + " in "
-              + home()
-              + ": create and start it with countersign up");
-    }
-    return folder;
+    return parties().existing();
   }
 
   /** Returns a node's directory, and fails the command if the ring has no such node here. */
   public RingFolder.NodeFolder node(String name) {
-    RingFolder folder = existing();
-    if (!folder.nodeNames().contains(name)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "ring " + ring() + " has no node '" + name + "'; it has " + folder.nodeNames());
-    }
-    return folder.node(name);
+    return parties().node(name);
+  }
+
+  public RingHome parties() {
+    return new RingHome(home(), ring(), Console::say);
   }
 }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 
 /** {@code countersign pkcs11 serve}: runs the token until the process is stopped. */
 @Command(
-    name = "serve",
+    name = "pkcs11",
     description = {
       "Serve the ring's keys as a PKCS#11 token.",
       "Tools load p11-kit-client.so, which reaches this process on a socket that only you can open."

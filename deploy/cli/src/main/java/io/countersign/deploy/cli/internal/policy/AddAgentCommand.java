@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code countersign admin add-agent}: enrols approvers. */
 @Command(
-    name = "add-agent",
+    name = "add",
     description = {
       "Add approvers: people, or machines with rules.",
       "Each FILE comes from 'countersign card new'. All changes go into one record. A person who is"

@@ -1,12 +1,10 @@
 package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.host.HeldKeyNodes;
-import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.policy.RoleChange;
 import io.countersign.deploy.cli.internal.card.HeldOptions;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.Invitation;
 import java.io.IOException;
@@ -83,8 +81,7 @@ public final class AddRoleCommand implements Callable<Integer> {
 
     @Override
     public String address(String host) throws IOException, InterruptedException {
-      HeldKeyNodes local =
-          new HeldKeyNodes(new RingHome(options.home(), options.ring(), Console::say));
+      HeldKeyNodes local = new HeldKeyNodes(options.parties());
       HeldAt named =
           held.file().isEmpty() && local.has(host)
               ? local.serving(host)

@@ -2,12 +2,10 @@ package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.host.HeldKeyNodes;
-import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.policy.HeldKeyCopy;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.RingChange;
 import java.io.IOException;
@@ -61,8 +59,7 @@ public final class AllowCopyCommand implements Callable<Integer> {
     if (known.isPresent()) {
       return known.get();
     }
-    HeldKeyNodes here =
-        new HeldKeyNodes(new RingHome(options.home(), options.ring(), Console::say));
+    HeldKeyNodes here = new HeldKeyNodes(options.parties());
     if (!here.has(node)) {
       throw Names.mistake(
           "add --address HOST:PORT, where the held-key service of " + node + " listens");

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code countersign admin key-settings}: shows or sets how approvals for a key count. */
 @Command(
-    name = "key-settings",
+    name = "settings",
     description = {
       "Show or set a key's approval and unlock settings.",
       "Settings that are not named stay as they are. Without options, they are shown.",

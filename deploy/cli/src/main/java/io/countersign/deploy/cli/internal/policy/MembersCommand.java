@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 
 /** {@code countersign admin members}: who may do what. */
 @Command(
-    name = "members",
+    name = "list",
     description = {
       "Show approvers, requesters and keys with their rights.",
       "Example: countersign admin members --format json",

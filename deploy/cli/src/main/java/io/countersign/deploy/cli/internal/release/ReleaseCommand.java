@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "release",
     description = {
-      "License a software package for installation.",
+      "License a software package, or fetch and install one.",
       "The result is a bundle, a tar file with the licence and the package, for 'countersign"
           + " install'. A package that 'install' would refuse is refused before anyone is asked."
           + " The ring needs a key of purpose licence. See docs/releases.md.",

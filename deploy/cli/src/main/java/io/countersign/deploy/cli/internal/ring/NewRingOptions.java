@@ -1,12 +1,10 @@
 package io.countersign.deploy.cli.internal.ring;
 
-import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.ring.RingCreation;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
@@ -94,7 +92,7 @@ public final class NewRingOptions {
   RingCreation creation(
       RingOptions options, ImportOptions existing, PeopleOptions people, Stages stages) {
     return new RingCreation(
-        new RingHome(options.home(), options.ring(), Console::say),
+        options.parties(),
         () -> plan(options.ring()),
         database.settings(),
         existing.settings(),

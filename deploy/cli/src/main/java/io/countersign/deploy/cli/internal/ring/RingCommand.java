@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** {@code countersign ring}: the two steps of {@code up} as separate commands. */
 @Command(
     name = "ring",
-    description = "Create or supervise a local ring as separate steps.",
+    description = "Create a ring, read its history, and renew its certificates.",
     mixinStandardHelpOptions = true,
     subcommands = {RingCreateCommand.class, RingSuperviseCommand.class})
 public final class RingCommand {

@@ -31,7 +31,7 @@ final class LabelCommands {
         "version %d of %s is %s: %s".formatted(key.version(), key.label(), key.state(), key.uid()));
   }
 
-  @Command(name = "keys", description = "List the versions of the service's keys.")
+  @Command(name = "list", description = "List the versions of the service's keys.")
   static final class Keys extends AdminCommand {
     @Parameters(arity = "0..1", paramLabel = "LABEL", description = "Only this label.")
     private String label = "";

@@ -21,7 +21,7 @@ final class LinkCommands {
   private LinkCommands() {}
 
   @Command(
-      name = "trust",
+      name = "trust-service",
       description = {
         "Put the service's link keys into a trust file.",
         "They replace the link keys that the file has. The first use creates them."

@@ -8,8 +8,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "service",
     description = {
-      "Operate the ring's crypto service.",
-      "The commands call the service with the certificate of the ring's requester."
+      "Use and operate the ring's crypto service.",
+      "The operators' commands call the service with the certificate of the ring's requester."
     },
     mixinStandardHelpOptions = true,
     subcommands = {
@@ -19,14 +19,6 @@ import picocli.CommandLine.Command;
       StateCommands.Start.class,
       StateCommands.Stop.class,
       StateCommands.Quiesce.class,
-      LabelCommands.Keys.class,
-      LabelCommands.Rotate.class,
-      LabelCommands.Export.class,
-      LabelCommands.ImportKey.class,
-      LabelCommands.Import.class,
-      PublishCommand.class,
-      LinkCommands.Pin.class,
-      LinkCommands.Deliver.class,
       InviteCommand.class,
       ArchiveLogCommand.class,
       UserCommands.class

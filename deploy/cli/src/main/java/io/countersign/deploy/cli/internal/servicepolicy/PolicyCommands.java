@@ -25,15 +25,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign policy}: examines a policy's file. It needs no ring. */
-@Command(
-    name = "policy",
-    description = {
-      "Check a policy file of the crypto service.",
-      "These commands need no ring. 'countersign admin policy' puts a file into force."
-    },
-    mixinStandardHelpOptions = true,
-    subcommands = {PolicyCommands.Check.class, PolicyCommands.Explain.class})
-public final class PolicyCommands {
+final class PolicyCommands {
+  private PolicyCommands() {}
+
   static final class Input {
     @Parameters(index = "0", paramLabel = "FILE", description = "The policy.")
     private Path file = Path.of("");

@@ -2,10 +2,8 @@ package io.countersign.deploy.cli.internal.spi;
 
 import java.util.List;
 
-/** A source of optional top-level commands, found with {@link java.util.ServiceLoader}. */
+/** A source of optional commands, found with {@link java.util.ServiceLoader}. */
 public interface CommandProvider {
-  /** Returns the heading under which the top-level help lists the commands. */
-  String heading();
 
   /** Returns classes annotated with picocli's {@code @Command}. */
   List<Class<?>> commands();

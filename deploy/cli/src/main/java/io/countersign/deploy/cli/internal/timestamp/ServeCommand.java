@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 
 /** {@code countersign timestamp serve}: answers time-stamp queries until it is stopped. */
 @Command(
-    name = "serve",
+    name = "timestamp",
     description = {
       "Answer time-stamp queries over HTTP until stopped.",
       "The key needs the purpose timestamp, and machines as approvers or a grant. Anyone who can"

@@ -6,10 +6,6 @@ import java.util.List;
 
 /** Adds {@code bench} and {@code drill} to the command line. */
 public final class LabCommands implements CommandProvider {
-  @Override
-  public String heading() {
-    return "Measure and test";
-  }
 
   @Override
   public List<Class<?>> commands() {

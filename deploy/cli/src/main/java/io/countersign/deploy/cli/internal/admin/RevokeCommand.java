@@ -1,0 +1,33 @@
+package io.countersign.deploy.cli.internal.admin;
+
+import io.countersign.admin.internal.policy.MemberRights;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign member revoke}: revokes a party or an approver. */
+@Command(
+    name = "revoke",
+    description = {
+      "Revoke a party or an approver permanently.",
+      "NAME is a node, requester, approver, heartbeat source or satellite. It is refused"
+          + " as soon as the new configuration record applies, even during a signing attempt.",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+final class RevokeCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ChangeOptions admin = new ChangeOptions();
+
+  @Parameters(paramLabel = "NAME", description = "The party or approver to revoke.")
+  private String name = "";
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    return admin.run(options, updater -> MemberRights.revoke(updater, name));
+  }
+}
