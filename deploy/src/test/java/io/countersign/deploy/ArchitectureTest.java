@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the dependency rules of {@code docs/architecture.md} on the compiled classes of all
+ * Checks the dependency rules of {@code docs/develop/architecture.md} on the compiled classes of all
  * modules.
  */
 class ArchitectureTest {

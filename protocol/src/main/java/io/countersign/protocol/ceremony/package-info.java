@@ -1,7 +1,7 @@
 /**
  * The key ceremony, which creates a ring or adds keys to one: its plan, messages and rules. The
  * parties exchange signed messages through a relay called the <em>table</em>. See {@code
- * docs/ceremony.md} and {@code docs/cryptography.md}.
+ * docs/setup/ceremony.md} and {@code docs/cryptography.md}.
  *
  * <ul>
  *   <li>The plan: {@link Plan}, {@link PlanKey}, {@link PlanGuard} and {@link RingBefore},

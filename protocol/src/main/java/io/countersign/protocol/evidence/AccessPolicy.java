@@ -156,7 +156,7 @@ public record AccessPolicy(
   }
 
   /**
-   * The limits on what a key signs, whoever approves. See docs/keys.md.
+   * The limits on what a key signs, whoever approves. See docs/administer/keys.md.
    *
    * @param name name of the key
    * @param permitted name rules such as {@code dns:example.com}; if there are any, a certificate

@@ -61,7 +61,7 @@ final class CustodyCheck {
         .formatted(
             String.join(", ", down),
             copied.isEmpty()
-                ? "no listed backup has their shares, so if their directories are lost, see docs/recovery.md"
+                ? "no listed backup has their shares, so if their directories are lost, see docs/operate/recovery.md"
                 : "if a directory is lost, run 'countersign restore' with the backup of "
                     + String.join(", ", copied));
   }

@@ -77,7 +77,7 @@ public final class RoomScript {
     if (plan.v() == Plan.VERSION && !plan.addsKeys()) {
       warnings.add(
           "the cards of a version 1 ring file are made on nodes and APPROVE EVERYTHING, including"
-              + " changes to the ring. Version 2 has people and rules: see docs/ceremony.md");
+              + " changes to the ring. Version 2 has people and rules: see docs/setup/ceremony.md");
     }
     return warnings.stream().map("warning: "::concat).toList();
   }

@@ -2,7 +2,7 @@
  * The key ceremony between processes, which creates a ring or adds keys to one. The protocol's
  * state machines are in {@code io.countersign.device.ceremony}; this package supplies files,
  * connections and prompts. A <em>seat</em> is a participant, and the <em>table</em> is the
- * untrusted relay between them. See {@code docs/ceremony.md}.
+ * untrusted relay between them. See {@code docs/setup/ceremony.md}.
  *
  * <ul>
  *   <li>Planning: {@link PlanFile}, {@link RoomScript}, {@link ExistingKey}, {@link BroughtKeys}.

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * The contents of a coordinator's {@code notify.conf}: how people are told that a request waits for
- * them. See {@code docs/notifications.md}.
+ * them. See {@code docs/operate/operating.md#notifications}.
  */
 public record NotifyConfig(Optional<URI> webhook, Optional<Mail> mail) {
   /** The file's name, in the directory of {@code node.conf}. */

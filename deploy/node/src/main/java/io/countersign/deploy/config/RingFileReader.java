@@ -21,7 +21,7 @@ import java.util.List;
 
 /**
  * Reads a ring file, the hand-written HOCON description of a new ring, into a ceremony plan. The
- * format and its defaults are in {@code docs/ceremony.md}.
+ * format and its defaults are in {@code docs/setup/ceremony.md}.
  */
 public final class RingFileReader {
   /** Version 2 of the file has an access policy, and allows a list of purposes. */

@@ -8,7 +8,7 @@
  *   <li>Separate processes: {@code HeartbeatSource} and {@code SatelliteNode}.
  * </ul>
  *
- * <p>The guard's decisions are made in the signing-device module. See docs/heartbeats.md.
+ * <p>The guard's decisions are made in the signing-device module. See docs/setup/heartbeats.md.
  */
 @NullMarked
 package io.countersign.deploy.guard;

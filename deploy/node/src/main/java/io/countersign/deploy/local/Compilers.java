@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * JIT compiler settings for the nodes of a local ring. More compilation slows startup and lowers
- * the steady-state cost of a signature; see {@code docs/performance.md}. The constants are spelled
+ * the steady-state cost of a signature; see {@code docs/operate/performance.md}. The constants are spelled
  * as on the command line.
  */
 public enum Compilers {

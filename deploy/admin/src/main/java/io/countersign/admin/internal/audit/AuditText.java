@@ -44,7 +44,7 @@ final class AuditText {
       lines.add("  bad       " + place(damaged));
       lines.add("  because   " + damaged.reason());
       lines.add("  good      up to " + of(damaged.lastGood()));
-      lines.add("  do        keep the directory as evidence; see docs/recovery.md");
+      lines.add("  do        keep the directory as evidence; see docs/operate/recovery.md");
     }
     witnesses(finding, lines);
     others(finding.folder(), lines);
@@ -78,7 +78,7 @@ final class AuditText {
       lines.add("  missing   " + more + " more heads");
     }
     if (finding.contradictions().count() > 0) {
-      lines.add("  do        see \"Restoring a node's directory\" in docs/recovery.md");
+      lines.add("  do        see \"Restoring a node's directory\" in docs/operate/recovery.md");
     }
   }
 

@@ -32,7 +32,7 @@ public final class TrialNotice {
     }
     if (Files.notExists(file)) {
       throw new AdminException(
-          Reason.LOCAL, "there is no " + file + ": write it as docs/notifications.md shows");
+          Reason.LOCAL, "there is no " + file + ": write it as docs/operate/operating.md#notifications shows");
     }
     NotifyConfig config = NotifyConfig.read(file);
     List<String> people =

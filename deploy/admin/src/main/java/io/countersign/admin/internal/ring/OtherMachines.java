@@ -54,7 +54,7 @@ public record OtherMachines(
 
   /** Names nodes that {@link #missing} returned, and the next step. */
   public static String advice(List<String> missing) {
-    return "Not up, and without a directory in this home: %s. Start each on its own machine; if its directory is lost, see docs/recovery.md"
+    return "Not up, and without a directory in this home: %s. Start each on its own machine; if its directory is lost, see docs/operate/recovery.md"
         .formatted(String.join(", ", missing));
   }
 }

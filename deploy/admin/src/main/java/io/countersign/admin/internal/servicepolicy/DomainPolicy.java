@@ -112,7 +112,7 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
     List<Services.Domain> all = ring.services().domains();
     if (all.isEmpty()) {
       throw new AdminException(
-          Reason.LOCAL, "ring " + ring.name() + " has no crypto service: see docs/service.md");
+          Reason.LOCAL, "ring " + ring.name() + " has no crypto service: see docs/service/service.md");
     }
     String wanted = name.orElse(all.size() == 1 ? all.get(0).name() : "");
     String names = String.join(", ", all.stream().map(Services.Domain::name).toList());

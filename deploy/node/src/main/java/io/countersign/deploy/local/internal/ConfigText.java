@@ -168,7 +168,7 @@ public final class ConfigText {
           folder = service
           # The ring's coordinators, tried in this order.
           api = %s
-          # Users who log on with a password. See docs/service.md for LDAP, RADIUS and certificates.
+          # Users who log on with a password. See docs/service/service.md for LDAP, RADIUS and certificates.
           logon { local { users-file = service/users } }
         %s}
         """

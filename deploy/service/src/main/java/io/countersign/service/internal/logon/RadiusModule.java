@@ -76,7 +76,7 @@ final class RadiusModule implements PasswordModule {
     }
     throw new IOException(
         request.wasAnsweredWithoutMac()
-            ? "its answer has no Message-Authenticator, and so could be forged: have the server send one. In FreeRADIUS before 3.2.5, add the lines of docs/service-logon.md to the section authorize"
+            ? "its answer has no Message-Authenticator, and so could be forged: have the server send one. In FreeRADIUS before 3.2.5, add the lines of docs/service/service.md#logging-on to the section authorize"
             : "no authentic answer: check the shared secret, and that the server lists this machine as a client");
   }
 

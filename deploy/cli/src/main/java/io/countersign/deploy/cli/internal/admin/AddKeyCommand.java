@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "Add keys to a running ring, or replace its admin key.",
       "The devices receive their shares in a ceremony while they run. The admin key (swa)"
           + " then signs a configuration record that lists the new keys. See"
-          + " docs/administration.md.",
+          + " docs/administer/administration.md.",
       "Example: countersign admin add-key keys.conf",
       ChangeOptions.EXITS
     },
@@ -108,7 +108,7 @@ final class AddKeyCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "--purpose takes only unwrap or licence, and no --output: describe other keys in a file, see"
-              + " docs/administration.md");
+              + " docs/administer/administration.md");
     }
     try (RingUpdater updater = admin.open(options)) {
       return new KeyAddition(unlock.mode())

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Change what a key may sign.",
       "The public key and the shares stay the same. The key's own approvers must agree"
-          + " first, then those of the admin key. See docs/keys.md.",
+          + " first, then those of the admin key. See docs/administer/keys.md.",
       "Example: countersign admin purposes ca x509 crl",
       ChangeOptions.EXITS
     },

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Manage the people who use the web console.",
       "Run these commands on the machine of the agents' node that serves the console. See"
-          + " docs/console.md."
+          + " docs/approve/approving.md#the-web-console."
     },
     subcommands = {
       AgentInviteCommand.class,

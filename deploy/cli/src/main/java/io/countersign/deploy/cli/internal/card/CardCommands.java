@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
     name = "card",
     description = {
       "Create and manage your approver's card.",
-      "A card's keys are in a file, on a smart card or HSM, or held at a node. See docs/cards.md."
+      "A card's keys are in a file, on a smart card or HSM, or held at a node. See docs/approve/cards.md."
     },
     subcommands = {
       CopyCommand.class,

@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
     name = "ceremony",
     description = {
       "Create a ring from a reviewed plan, with a transcript.",
-      "Anyone can verify the transcript afterwards. See docs/ceremony.md.",
+      "Anyone can verify the transcript afterwards. See docs/setup/ceremony.md.",
       "Example: countersign ceremony plan ring.conf"
     },
     mixinStandardHelpOptions = true,

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class CeremonyRehearseCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE", description = "A ring file or a plan; see docs/ceremony.md.")
+  @Parameters(paramLabel = "FILE", description = "A ring file or a plan; see docs/setup/ceremony.md.")
   private Path file = Path.of("");
 
   @Option(

@@ -35,7 +35,7 @@ final class CeremonyRunCommand implements Callable<Integer> {
   @Mixin private RosterOptions roster = new RosterOptions();
   @Mixin private CardOptions card = new CardOptions();
 
-  @Parameters(paramLabel = "FILE", description = "The ring file; see docs/ceremony.md.")
+  @Parameters(paramLabel = "FILE", description = "The ring file; see docs/setup/ceremony.md.")
   private Path file = Path.of("");
 
   @Option(

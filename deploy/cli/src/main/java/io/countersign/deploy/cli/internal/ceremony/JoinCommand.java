@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
           + " user countersign, where the systemd unit countersign@NAME looks for it.",
       "A new device of a running ring runs it twice: with --device, which writes a join request"
           + " for 'admin add-device' or 'admin replace-device', and then with the welcome file"
-          + " that the administrator returns. See docs/devices.md.",
+          + " that the administrator returns. See docs/administer/devices.md.",
       "Example: countersign join --plan HASH --seat amber --table 192.0.2.7:7400",
       "Example: countersign join --device garnet --address host7.example.org:7100",
       "Example: countersign join garnet.welcome --fingerprint HEX",

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
       "Add signing devices, and give them shares.",
       "In a local ring the command creates and starts them, with a guard, a message server and"
           + " machine approvers if the other devices have those. For a device on another"
-          + " machine it writes a welcome file, and then waits for the device. See docs/devices.md.",
+          + " machine it writes a welcome file, and then waits for the device. See docs/administer/devices.md.",
       "Example: countersign admin add-device dolomite emerald --threshold 3",
       "Example: countersign admin add-device garnet.join --approvers ada,ben",
       ChangeOptions.EXITS

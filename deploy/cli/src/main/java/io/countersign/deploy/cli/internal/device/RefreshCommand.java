@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Replace the shares of a key, now or on a schedule.",
       "The public key, threshold and devices stay. Old shares are destroyed, and copies of them do"
-          + " not combine with new ones. See docs/devices.md.",
+          + " not combine with new ones. See docs/administer/devices.md.",
       "Example: countersign admin refresh main",
       "Example: countersign admin refresh --all --every 90d",
       ChangeOptions.EXITS
@@ -50,7 +50,7 @@ public final class RefreshCommand implements Callable<Integer> {
       names = "--upgrade-records",
       description =
           "Move the ring to records of version 4, in which a refresh also outdates stolen copies"
-              + " of a device's directory. See docs/upgrading.md.")
+              + " of a device's directory. See docs/operate/upgrading.md.")
   private boolean upgradeRecords;
 
   @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Let others approve in your name until a date.",
       "The delegates' signatures make your held key sign. With --plain, which suits any card, one"
-          + " delegate signs with their own card. See docs/delegation.md.",
+          + " delegate signs with their own card. See docs/approve/delegation.md.",
       "Example: countersign card delegate ada --to ben,cy,dee --need 2 --until 2027-01-06",
       "Exit codes: 0 delegated; 1 local error; 2 coordinator or node unreachable; 3 refused."
     },

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
     description = {
       "List delegations and roles.",
       "With a card, the command lists those from and to you; without one, all of the ring. See"
-          + " docs/delegation.md.",
+          + " docs/approve/delegation.md.",
       "Example: countersign card delegations --card ada.card --connection local.connection",
       "Exit codes: 0 shown; 1 local error; 2 coordinator unreachable; 3 your card is not accepted."
     },

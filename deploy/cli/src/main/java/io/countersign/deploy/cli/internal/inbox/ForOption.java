@@ -12,7 +12,7 @@ final class ForOption {
       names = "--for",
       paramLabel = "NAME",
       description =
-          "Act for a person who has delegated to you, or for a role that you hold. See docs/delegation.md.")
+          "Act for a person who has delegated to you, or for a role that you hold. See docs/approve/delegation.md.")
   private Optional<String> principal = Optional.empty();
 
   Optional<String> principal() {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     description = {
       "Prove that every device and card still works.",
       "Each proves its keys for a fresh challenge, and nothing is signed or approved. People answer"
-          + " with --card; run the command again to see who has. See docs/operating.md.",
+          + " with --card; run the command again to see who has. See docs/operate/operating.md.",
       "Example: countersign rehearse --key main",
       "Exit codes: 0 all proved, except shares that open only for a request; 1 local error; 2 a"
           + " device or card failed, or the coordinator is unreachable; 3 your card is not"

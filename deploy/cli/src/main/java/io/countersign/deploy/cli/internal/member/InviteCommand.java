@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Invite a person to have their key held at a node.",
       "Run it on the node's machine. The invitation works once, and only under that name. See"
-          + " docs/cards.md.",
+          + " docs/approve/cards.md.",
       "Example: countersign node invite vault ada",
       "Exit codes: 0 written; 1 usage or local error; 2 the node does not start."
     },

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Move a device's passphrase away from its shares.",
       "It moves to a systemd credential, a PKCS#11 token or another file. Stop the device first."
-          + " See docs/installing.md.",
+          + " See docs/setup/installing.md.",
       "Example: countersign node move-passphrase amber --to-credential /mnt/keys/amber.shares",
       "Exit codes: 0 moved; 1 usage or local error."
     },

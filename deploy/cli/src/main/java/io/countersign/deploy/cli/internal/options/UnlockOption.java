@@ -15,7 +15,7 @@ public final class UnlockOption {
       converter = Mode.class,
       description =
           "What opens a device's share: file (its passphrase), arming (its approvers, after each"
-              + " start) or request (the approvals of each request). See docs/unlocking.md.")
+              + " start) or request (the approvals of each request). See docs/administer/keys.md#locked-shares.")
   private Optional<String> mode = Optional.empty();
 
   static final class Mode implements ITypeConverter<String> {

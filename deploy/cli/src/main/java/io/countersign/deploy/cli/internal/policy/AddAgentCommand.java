@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Add approvers: people, or machines with rules.",
       "Each FILE comes from 'countersign card new'. All changes go into one record. A person who is"
-          + " enrolled already gets the further devices and keys. See docs/people.md.",
+          + " enrolled already gets the further devices and keys. See docs/administer/people.md.",
       "Example: countersign admin add-agent ada.enrol bo.enrol --device all",
       ChangeOptions.EXITS
     },

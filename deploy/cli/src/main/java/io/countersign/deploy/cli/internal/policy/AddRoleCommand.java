@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Add a role that any of its holders can use, or set its holders.",
       "An agents' node generates and holds the role's key. For a role that exists, give only"
-          + " --holders. See docs/delegation.md.",
+          + " --holders. See docs/approve/delegation.md.",
       "Example: countersign admin add-role release-desk --holders ben,cy --held-at vault",
       ChangeOptions.EXITS
     },

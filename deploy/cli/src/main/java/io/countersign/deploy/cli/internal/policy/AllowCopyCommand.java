@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Let a further node hold a copy of a person's key.",
       "The person then runs 'countersign card copy'. For a node that is listed already, this"
-          + " records a new --address. See docs/cards.md.",
+          + " records a new --address. See docs/approve/cards.md.",
       "Example: countersign admin allow-copy ada --to vault-2 --address host2.example.org:7450",
       ChangeOptions.EXITS
     },

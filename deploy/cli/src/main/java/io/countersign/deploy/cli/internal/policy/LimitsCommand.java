@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Show, set or clear the limits on what a key signs.",
       "Every device enforces them, whoever approves. Limits that are not named stay as they are."
-          + " Without options, they are shown. See docs/keys.md.",
+          + " Without options, they are shown. See docs/administer/keys.md.",
       "Example: countersign admin limits ca --permit dns:example.com --max-lifetime 90d --no-ca",
       ChangeOptions.EXITS
     },

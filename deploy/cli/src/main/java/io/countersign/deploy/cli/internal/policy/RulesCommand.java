@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     name = "rules",
     description = {
       "Show or replace the rules by which a machine approves.",
-      "See docs/people.md for the file.",
+      "See docs/administer/people.md for the file.",
       "Example: countersign admin rules robot rules.conf",
       ChangeOptions.EXITS
     },

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Switch devices off and on remotely.",
       "Orders are signed with an operator's card and sent to the ring's satellites. See"
-          + " docs/satellites.md."
+          + " docs/setup/heartbeats.md#satellites."
     },
     mixinStandardHelpOptions = true)
 public final class SatelliteCommands {

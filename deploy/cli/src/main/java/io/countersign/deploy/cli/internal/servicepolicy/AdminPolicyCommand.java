@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Show or replace the policy of the crypto service.",
       "The file is checked and stored at the coordinator, and a record names its hash. Approvers"
-          + " see the difference. See docs/service-policy.md.",
+          + " see the difference. See docs/service/service-policy.md.",
       "Example: countersign admin policy policy.conf",
       ChangeOptions.EXITS
     },

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Observes every message and log entry, and passes them to the checkers of the invariants in
- * docs/architecture.md.
+ * docs/develop/architecture.md.
  */
 public final class InvariantChecker {
   private final ActionChecker acts;
