@@ -38,7 +38,7 @@ for file in alerts.yml prometheus.yml dashboard.json; do
     cmp -s "$copy/docs/monitoring/$file" "$root/deploy/docs/monitoring/$file" || fail "$copy lacks docs/monitoring/$file"
   done
 done
-for page in countersign countersign-sign countersign-admin-renew; do
+for page in countersign countersign-sign countersign-ring-renew; do
   [ -s "$work/deb/usr/share/man/man1/$page.1.gz" ] || fail "the Debian package has no manual page $page"
 done
 [ -s "$unpacked/man/man1/countersign.1.gz" ] || fail "the tarball has no manual pages"

@@ -211,7 +211,7 @@ tests:
           - exp_labels: {cluster: a, agent: ada, severity: critical}
             exp_annotations:
               summary: The card of ada expires in 5d 23h 10m 0s.
-              description: Run "countersign admin renew --all".
+              description: Run "countersign ring renew --all".
               manual: administer/administration.md#renew-cards-and-certificates
     promql_expr_test:
       - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignCardExpiryImminent", alertstate="firing"})

@@ -36,7 +36,7 @@ destroy() {
 add_agents_nodes() {
   local node
   for node; do must on "$node" node new "$node" --role agents --address "$(free_address)"; done
-  approved admin add-node "${@/%/.join}" --accept-enrolments
+  approved node add "${@/%/.join}" --accept-enrolments
   for node; do must on "$node" node install "$1.welcome" --fingerprint "$(fingerprint)"; done
 }
 # api_of COORDINATOR, held_keys_of NODE: those addresses.
@@ -49,7 +49,7 @@ await_held_keys() {
 }
 # After a change of cards and its unlock requests, status names no lock that is still for the former cards.
 locks_follow() { eventually no_lock_is_behind; }
-no_lock_is_behind() { cs status >shown && ! grep 'countersign unlock' shown; }
+no_lock_is_behind() { cs status >shown && ! grep 'countersign key unlock' shown; }
 # locks KEY PATTERN: status comes to show that line for the key's locks.
 locks() { soon 0 "key $1, unlock $2" cs status; }
 # copy_yields DEVICE: prints the keys whose shares a copy of its directory and its passphrase open.

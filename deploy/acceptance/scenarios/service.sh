@@ -46,7 +46,7 @@ header() { cut -d. -f1 "$1" | jose b64 dec -i - | jq -r ".$2"; }
 next_policy() {
   local serial=$(($(next policy) + 1))
   sed -e "s/^serial = .*/serial = $serial/" "$@" "$work/policy.conf" - >next.conf
-  must cs admin policy next.conf --yes
+  must cs service policy next.conf --yes
   mv next.conf "$work/policy.conf"
   eventually health ".ready and .policy == $serial"
 }

@@ -162,7 +162,7 @@ try {
   yuri.local = await local.says(/http:\/\/localhost:\d+/);
   await Promise.all([signIn(uma, uma.url), signIn(yuri, yuri.local)]);
   await approveRecord(people);
-  say("uma at her node, and yuri through 'countersign console', approved a record");
+  say("uma at her node, and yuri through 'countersign serve console', approved a record");
   await approveRelease(people);
   say('their approvals unlocked the shares, and OpenSSL verified the release');
   assert.match(await approveFor('desk', 'nightly', uma, yuri), /uma as desk/);

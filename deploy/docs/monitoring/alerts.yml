@@ -114,7 +114,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A change of the ring was signed by some devices and never applied.
-          description: 'They sign no other change. Run "countersign admin take --promised".'
+          description: 'They sign no other change. Run "countersign ring take --promised".'
           manual: operate/recovery.md#a-signed-change-was-never-applied
 
       - alert: CountersignBackupUnusable
@@ -134,7 +134,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The card of {{ $labels.agent }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
-          description: 'Run "countersign admin renew --all".'
+          description: 'Run "countersign ring renew --all".'
           manual: administer/administration.md#renew-cards-and-certificates
 
       - alert: CountersignCertificateExpiring
@@ -143,7 +143,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The TLS certificate of {{ $labels.party }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
-          description: 'Run "countersign admin renew --all". Then give Prometheus the new certificates.'
+          description: 'Run "countersign ring renew --all". Then give Prometheus the new certificates.'
           manual: administer/administration.md#renew-cards-and-certificates
 
       - alert: CountersignCardExpiryImminent
@@ -152,7 +152,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The card of {{ $labels.agent }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
-          description: 'Run "countersign admin renew --all".'
+          description: 'Run "countersign ring renew --all".'
           manual: administer/administration.md#renew-cards-and-certificates
 
       - alert: CountersignCertificateExpiryImminent
@@ -161,7 +161,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The TLS certificate of {{ $labels.party }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
-          description: 'Run "countersign admin renew --all". Then give Prometheus the new certificates.'
+          description: 'Run "countersign ring renew --all". Then give Prometheus the new certificates.'
           manual: administer/administration.md#renew-cards-and-certificates
 
       - alert: CountersignCaExpiring
@@ -179,7 +179,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Access token {{ $labels.token }} of {{ $labels.requester }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
-          description: 'Run "countersign token create" with a new name, and then "token end" for this one.'
+          description: 'Run "countersign member token create" with a new name, and then "token end" for this one.'
           manual: reference/api.md#access-tokens
 
       - alert: CountersignCrlExpiring
@@ -300,7 +300,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Device {{ $labels.device }} gave a wrong value. It is faulty or compromised.'
-          description: 'Run "countersign rehearse", keep its audit log, and consider replacing it.'
+          description: 'Run "countersign ring rehearse", keep its audit log, and consider replacing it.'
           manual: operate/recovery.md#a-device-is-lost-or-stolen
 
       - alert: CountersignSenderLockedOut

@@ -12,9 +12,9 @@ scrape_configs:
     scheme: https
     metrics_path: /v1/metrics
     authorization:
-      credentials_file: monitor.token # countersign token create monitor --days 365
+      credentials_file: monitor.token # countersign member token create monitor --days 365
     tls_config:
-      ca_file: coordinators.pem # countersign token certificates
+      ca_file: coordinators.pem # countersign member token certificates
     static_configs:
       # Every coordinator, with the host and port that client.conf has for it.
       - targets: ['coordinator.example:8443']

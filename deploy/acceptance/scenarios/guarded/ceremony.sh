@@ -21,9 +21,9 @@ heartbeat {
 }
 END
 
-says 0 '^ 8\. ' cs ceremony plan "$example"
+says 0 '^ 8\. ' cs ring ceremony plan "$example"
 sed -e 's/lead = amber/lead = granite/' -e 's/quorum = 2/quorum = 1/' ring.conf >wrong.conf
-says 1 granite cs ceremony plan wrong.conf
+says 1 granite cs ring ceremony plan wrong.conf
 has said 'one person alone'
 
 has_lines() { [ "$(wc -l <"$ceremony/transcript")" -ge "$1" ]; }
@@ -42,9 +42,9 @@ begin
 eventually has_lines 4
 kill_table
 eventually is_gone
-must cs ceremony abort --reason rain
+must cs ring ceremony abort --reason rain
 none "keys are left" find "$rings" -name '*.pem' -o -name '*.p12' -o -name '*.pin' -o -name secrets
-says 5 rain cs ceremony verify "$COUNTERSIGN_HOME"/ceremonies/*/transcript
+says 5 rain cs ring ceremony verify "$COUNTERSIGN_HOME"/ceremonies/*/transcript
 rm -r "$COUNTERSIGN_HOME/ceremonies"
 
 # The devices' process dies, and later the table. The ceremony goes on.
@@ -54,16 +54,16 @@ mapfile -t seats < <(pgrep -f -- "$ceremony/plan .*--seat amber,")
 kill -9 "${seats[@]}"
 eventually has_lines 24
 kill_table
-must cs ceremony resume --accept-roster
+must cs ring ceremony resume --accept-roster
 absent "$ceremony"
-says 1 exists cs ceremony run ring.conf --accept-roster
+says 1 exists cs ring ceremony run ring.conf --accept-roster
 
 kept=$(echo "$COUNTERSIGN_HOME"/ceremonies/harbour-*)
-must cs ceremony verify "$kept/transcript" --certificates certificates
+must cs ring ceremony verify "$kept/transcript" --certificates certificates
 must openssl verify -CAfile "$kept/certificates/swa.pem" "$kept"/certificates/*.pem
 for temporary in certificates/temporary/*.pem; do says 2 '' openssl verify -CAfile "$kept/certificates/swa.pem" "$temporary"; done
 sed '20y/abc/bca/' "$kept/transcript" >changed
-says 6 '' cs ceremony verify changed
+says 6 '' cs ring ceremony verify changed
 
 # Without lock-outs, each attack of the later steps is refused by the check that is meant for it.
 for device in "${devices[@]}"; do echo 'device.lock-out.failures = 0' >>"$nodes/$device/node.conf"; done

@@ -19,17 +19,17 @@ has_ended_as_revoked() { grep -q "$1: ended with exit code 79" "$COUNTERSIGN_HOM
 tls_key cobalt old.pem
 [ "$(shown cobalt)" = "$(of_file old.pem)" ] || fail "cobalt shows another certificate than its file has"
 start_load
-for name in cobalt dock coordinator pulse-1; do must cs admin renew $name; done
+for name in cobalt dock coordinator pulse-1; do must cs ring renew $name; done
 load_goes_on
 eventually shows_other cobalt old.pem
 is_let_in old.pem
-must cs admin renew cobalt --stolen
+must cs ring renew cobalt --stolen
 is_refused old.pem
 await_up cobalt
 
 tls_key dolomite dolomite.pem
 is_let_in dolomite.pem
-must cs admin revoke dolomite
+must cs member revoke dolomite
 is_refused dolomite.pem
 load_goes_on
 stop_load
@@ -37,17 +37,17 @@ must is dolomite revoked
 [ -z "${FULL:-}" ] || must spread_is_at_most 1000
 eventually has_ended_as_revoked dolomite
 
-must cs admin revoke cleo
+must cs member revoke cleo
 signs
 lacks said 'cleo approved'
-must cs admin revoke pulse-3
+must cs member revoke pulse-3
 eventually has_ended_as_revoked pulse-3
-says 3 '' cs admin revoke nobody
-says 3 'it leaves amber with 1 heartbeat sources' cs admin revoke pulse-2
+says 3 '' cs member revoke nobody
+says 3 'it leaves amber with 1 heartbeat sources' cs member revoke pulse-2
 last=$(newest "$client"/records/*.jws)
 sed 's/......$/AAAAAA/' "$last" >forged
-says 6 '' cs admin take forged
-must cs admin take "$last"
+says 6 '' cs ring take forged
+must cs ring take "$last"
 
 # A device whose records were rolled back does not start.
 kill_nodes cobalt dock coordinator

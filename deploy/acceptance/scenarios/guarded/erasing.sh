@@ -6,8 +6,8 @@ heap() { must jcmd "$1" GC.heap_dump -all "$PWD/$2"; }
 everything=SHARE,SHARE_KEY,PASSPHRASE,AGREEMENT_KEY,BEAT_KEY,SATELLITE_KEY
 
 # Only emerald erases, because the record says so. Its guard cannot be taken out of its node.conf.
-must cs admin guard emerald --erase-after 20s --yes
-must cs admin guard cobalt --disarm-after 15s --yes
+must cs device guard emerald --erase-after 20s --yes
+must cs device guard cobalt --disarm-after 15s --yes
 eventually more emerald 'needs to hear from now on.*eraseAfterMillis=20000' 0
 kill_nodes emerald
 for device in emerald cobalt; do cp -a "$nodes/$device" $device-before; done
@@ -62,6 +62,6 @@ says 65 '' timeout "$limit" "$countersign" node run --conf "$PWD/cobalt-before/n
 # The three that are left sign, and none of them can be revoked.
 await_up amber basalt cobalt
 signs
-must cs admin revoke emerald
-says 3 'it leaves 2 devices' cs admin revoke cobalt
+must cs member revoke emerald
+says 3 'it leaves 2 devices' cs member revoke cobalt
 stop_ring

@@ -2,7 +2,7 @@
 # Without enough heartbeat sources devices disarm, and they arm again when the sources return. So does a device that was stopped.
 before=$(disarmings "${devices[@]}")
 kill_nodes pulse-1
-must cs admin guard emerald --disarm-after 10s --yes
+must cs device guard emerald --disarm-after 10s --yes
 eventually more emerald 'needs to hear from now on.*disarmAfterMillis=10000' 0
 sleep 11 # The silence of one source must outlast the limit.
 signs

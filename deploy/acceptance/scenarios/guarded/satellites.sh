@@ -1,19 +1,19 @@
 # shellcheck shell=bash disable=SC2154
 # A third satellite is added. One that fails changes nothing. Two that an operator switches off stop a device, and only that one.
 # order NAME ARGUMENT...: a command under that person's card.
-order() { cs satellite "${@:2}" --card "$nodes/quay/keys/$1.p12" --pin-file "$nodes/quay/keys/$1.pin"; }
+order() { cs device satellite "${@:2}" --card "$nodes/quay/keys/$1.p12" --pin-file "$nodes/quay/keys/$1.pin"; }
 switches() { entries sat-1 | grep '"kind":"satellite-switched"'; }
 # hears PATTERN: the last that cobalt has logged of its satellites.
 hears() { grep 'satellites: ' "$nodes/cobalt/run/node.log" | tail -n 1 | grep -q "$1"; }
 
-must cs admin add-node sat-3 --local --role satellite --operators ada
+must cs node add sat-3 --local --role satellite --operators ada
 eventually hears sat-3=on
 cp -a "$nodes/sat-1/log" sat-1-before
 own=$(disarmings cobalt) others=$(disarmings amber basalt dolomite)
 kill_nodes sat-3
 eventually hears sat-3=silent
 signs
-says 2 'sat-3: no answer' cs satellite list --satellite sat-3
+says 2 'sat-3: no answer' cs device satellite list --satellite sat-3
 start_nodes sat-3
 eventually hears sat-3=on
 says 3 order:operator order alan off cobalt
@@ -34,7 +34,7 @@ waiting=$(document)
 soon 5 '' cs sign "$waiting" --wait 2
 absent "$waiting.sig"
 start_nodes dolomite emerald sat-1
-soon 0 'cobalt is off' cs satellite list --satellite sat-1
+soon 0 'cobalt is off' cs device satellite list --satellite sat-1
 must cs audit verify "$nodes/sat-1"
 
 # Its log from before the switch looks sound by itself. A device that has started since knows better.
@@ -65,7 +65,7 @@ forged=$(printf %s "$payload" | jose b64 dec -i - | sed 's/"number":[0-9]*/"numb
 none "a forged order was answered" send sat-1 "$header.$forged.$signature" 1
 none "an order for another satellite was answered" send sat-2 "$old" 1
 none "rubbish was answered" send sat-1 'no order at all' 1
-must cs satellite list
+must cs device satellite list
 lacks said 'is off'
 [ "$(switches | wc -l)" -eq "$before" ] || fail "an old or forged order was recorded as a switch"
 await_up "${devices[@]}"

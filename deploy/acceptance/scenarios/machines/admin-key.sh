@@ -8,20 +8,20 @@ has_one_admin_key() { [ "$(find "$nodes" -name 'swa-*.share' | sed 's/.*-//' | s
 
 further_key swa admin
 before=$(cs key public swa)
-must cs admin add-key swa.conf --yes --wait "$limit"
+must cs key add swa.conf --yes --wait "$limit"
 [ "$(cs key public swa)" != "$before" ] || fail "the admin key is the former one"
 eventually has_one_admin_key
 
 cs key public pair >pair.pem
-must cs admin delete-key pair --yes
+must cs key delete pair --yes
 eventually has_no_share pair
 says 3 '' cs sign "$(document)" --key pair
 signed=$work/signed-by-pair
 must cs verify "$signed" "$signed.sig" --public-key pair.pem
 must cs verify "$signed" "$signed.sig" --evidence "$signed.evidence" --ring "$(fingerprint)"
 further_key pair document
-says 1 pair cs admin add-key pair.conf
-says 3 '' cs admin delete-key swa --yes
+says 1 pair cs key add pair.conf
+says 3 '' cs key delete swa --yes
 
 # Each key makes the later refreshes longer.
-for key in own tsa sub; do must cs admin delete-key $key --yes; done
+for key in own tsa sub; do must cs key delete $key --yes; done

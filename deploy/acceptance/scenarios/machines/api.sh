@@ -4,7 +4,7 @@ docs=$root/deploy/docs
 client=$COUNTERSIGN_HOME/rings/local/client
 
 address=$(sed -n 's/.*host = "\([^"]*\)", port = \([0-9]*\).*/\1:\2/p' "$client/client.conf")
-cs token certificates >trusted.pem
+cs member token certificates >trusted.pem
 printf 'cert-type = P12\ncert = "%s"\npass = "%s"\n' "$client/keys/tls.p12" "$(cat "$client/keys/tls.passphrase")" >requester.conf
 # call PATH [CURL_OPTION...]: prints the head and the body.
 call() { curl -sS --max-time "$limit" --config requester.conf --cacert trusted.pem --include "${@:2}" "https://$address$1"; }

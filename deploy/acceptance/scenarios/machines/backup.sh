@@ -12,8 +12,8 @@ with_cards south west
 says 0 'key main: the share matches' cs backup verify usb/* "${cards[@]}"
 
 { head -c -200 "$basalt" && printf 'eight...' && tail -c 192 "$basalt"; } >altered.backup
-says 6 'not as basalt signed it' cs restore altered.backup
-says 3 'another ring' cs restore "$basalt" --home elsewhere --fingerprint "$(printf '%064d' 0)"
+says 6 'not as basalt signed it' cs backup restore altered.backup
+says 3 'another ring' cs backup restore "$basalt" --home elsewhere --fingerprint "$(printf '%064d' 0)"
 # The coordinator must know of entries that the backup lacks.
 backed_up=$(entries amber | wc -l)
 is_ahead() { signs && [ "$(witnessed amber)" -gt "$backed_up" ]; }
@@ -23,13 +23,13 @@ lose basalt
 # The backup of amber has the passphrase that lay outside its directory.
 rm "$work/credentials/amber.shares"
 soon 0 'key main cannot sign\|devices 1 of 3' cs status
-soon '[12]' "key main cannot sign.*'countersign restore' with the backup of amber, basalt" cs doctor
+soon '[12]' "key main cannot sign.*'countersign backup restore' with the backup of amber, basalt" cs doctor
 with_cards north
-says 3 'needs 2 of its custodians' cs restore usb/* "${cards[@]}"
+says 3 'needs 2 of its custodians' cs backup restore usb/* "${cards[@]}"
 absent "$nodes/amber"
 
 with_cards north west
-says 0 'restored amber, basalt' cs restore usb/* "${cards[@]}" --wait "$limit"
+says 0 'restored amber, basalt' cs backup restore usb/* "${cards[@]}" --wait "$limit"
 signs
 says 0 '"node-rollback-accepted".*restored from backup' entries amber
 
@@ -45,10 +45,10 @@ says 0 'nothing was changed' cs backup amber -o renewed
 has said 'amber is in'
 
 # A custodian who is a person of the ring gets a new card.
-must cs admin add-agent "$people/west.enrol" --device amber --no-key --accept-enrolments
+must cs member add "$people/west.enrol" --device amber --no-key --accept-enrolments
 rm "$people/west.card"
 new_card west
-must cs admin replace-card "$people/west.enrol" --accept-enrolments
+must cs member replace-card "$people/west.enrol" --accept-enrolments
 soon 0 "backup of amber: .*former card of west.*run 'countersign backup amber'" cs doctor
 must cs backup amber basalt -o renewed
 eventually cs doctor

@@ -8,7 +8,7 @@ must cs sign a.txt b.txt c.bin --evidence
 for name in a.txt b.txt c.bin; do verifies $name; done
 says 0 'batch' cs verify c.bin c.bin.sig --evidence c.bin.evidence
 
-grant=$(cs grant --count 2 --valid 1h 2>said)
+grant=$(cs request grant --count 2 --valid 1h 2>said)
 must cs sign one.txt --grant "$grant" --evidence
 says 0 'grant' cs verify one.txt one.txt.sig --evidence one.txt.evidence
 must cs sign --grant two.txt
@@ -17,8 +17,8 @@ says 3 'used up, 2 of 2' cs sign three.txt --grant "$grant"
 # The same document needs no further slot.
 must cs sign one.txt --grant "$grant" --output again.sig
 must cmp one.txt.sig again.sig
-says 0 'used-up' cs grant list
-says 0 'its requester ended it' cs grant end "${grant:0:12}"
-says 0 'countersign grant end' cs cancel "$(cs grant --count 1 --valid 1h 2>said)"
+says 0 'used-up' cs request grant list
+says 0 'its requester ended it' cs request grant end "${grant:0:12}"
+says 0 'countersign request grant end' cs request cancel "$(cs request grant --count 1 --valid 1h 2>said)"
 says 3 'its requester ended it' cs sign one.txt --grant "$grant" --output late.sig
 absent three.txt.sig late.sig

@@ -13,13 +13,13 @@ keys = [
 ]
 END
 sed -e 's/quorum = 2/quorum = 1/' -e 's/basalt/granite/' -e 's/name = pair/name = main/' keys.conf >wrong.conf
-says 1 granite cs admin add-key wrong.conf
+says 1 granite cs key add wrong.conf
 has said 'one person alone' 'key main already'
 
 # The devices' seats die, then the table. The ring signs meanwhile, and the same command goes on.
 ceremony=$COUNTERSIGN_HOME/rings/.local.ceremony
 is_under_way() { [ "$(wc -l <"$ceremony/transcript")" -ge 4 ]; }
-"$countersign" admin add-key keys.conf >add.log 2>&1 &
+"$countersign" key add keys.conf >add.log 2>&1 &
 adding=$!
 eventually is_under_way
 mapfile -t seats < <(pgrep -f -- "$ceremony/plan .*--seat amber,")
@@ -27,18 +27,18 @@ kill -9 "${seats[@]}"
 signs
 kill -9 $adding
 wait $adding 2>/dev/null || true
-must "$countersign" admin add-key keys.conf --wait "$limit"
+must "$countersign" key add keys.conf --wait "$limit"
 absent "$ceremony"
 for mode in parallel serial; do signs_with pair --mode $mode --evidence; done
 cp "$file" "$work/signed-by-pair" && cp "$file.sig" "$work/signed-by-pair.sig" && cp "$file.evidence" "$work/signed-by-pair.evidence"
 
 kept=$(dirname "$(newest "$COUNTERSIGN_HOME"/ceremonies/*/transcript)")
-must cs ceremony verify "$kept/transcript"
+must cs ring ceremony verify "$kept/transcript"
 # If the table stopped while one device's last message was missing, and the seats are elsewhere, its operator can end the ceremony.
 mkdir -p "$ceremony/seats"
 head -n 1 "$kept/transcript" | tr -d '\n' >"$ceremony/plan"
 head -n -2 "$kept/transcript" >"$ceremony/transcript"
-must cs ceremony abort
+must cs ring ceremony abort
 absent "$ceremony"
 
 signs_as_openssl own own.key add

@@ -4,7 +4,7 @@
 other() { cs ca "$@" --home other; }
 verify() { openssl verify -x509_strict -crl_check -CAfile root.pem -CRLfile "$@"; }
 
-must cs admin add-requester other --local --into "$PWD/other" --key ca
+must cs member add-requester other --local --into "$PWD/other" --key ca
 cs ca chain >root.pem
 for name in one two three; do
   must openssl req -new -nodes -newkey ed25519 -keyout $name.key -out $name.csr -subj "/CN=$name.example.com"
@@ -50,7 +50,7 @@ says 0 renewed.pem cs ca init --renew -o renewed.pem
 other chain | cmp - renewed.pem
 says 0 'one.pem: OK' openssl verify -x509_strict -CAfile renewed.pem one.pem
 
-must cs admin limits ca --permit dns:example.com --permit upn:corp.example.com --max-lifetime 90d
+must cs key limits ca --permit dns:example.com --permit upn:corp.example.com --max-lifetime 90d
 says 0 within.pem cs ca issue one.csr --profile server --san DNS:one.example.com --san UPN:one@corp.example.com -o within.pem
 says 0 'UPN:*one@corp.example.com' openssl x509 -in within.pem -noout -ext subjectAltName
 says 3 'user principal name' cs ca issue one.csr --profile client --san UPN:admin@example.com -o logon.pem

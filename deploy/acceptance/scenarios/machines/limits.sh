@@ -7,7 +7,7 @@ openssl x509 -new -force_pubkey tsa.pub -subj /CN=TSA -CA root.pem -CAkey root.k
   -extfile <(printf 'keyUsage=critical,digitalSignature\nextendedKeyUsage=critical,timeStamping\n')
 
 # A busy test machine can take longer than the default tolerance.
-must cs admin limits tsa --time-tolerance 1m
+must cs key limits tsa --time-tolerance 1m
 "$countersign" timestamp serve --key tsa --certificate "$PWD/tsa.pem" --listen 127.0.0.1:0 --policy 1.2.3.4 --wait 50s >serve.out 2>serve.log &
 server=$!
 
@@ -18,8 +18,8 @@ to_be_signed() {
 }
 to_be_signed www.example.com
 to_be_signed www.example.org
-must cs admin limits sub --permit dns:Example.COM --max-lifetime 90d --no-ca
-says 0 'dns:example.com' cs admin limits sub
+must cs key limits sub --permit dns:Example.COM --max-lifetime 90d --no-ca
+says 0 'dns:example.com' cs key limits sub
 must cs sign www.example.com.tbs --key sub
 says 3 'dns:www.example.org is not permitted' cs sign www.example.org.tbs --key sub
 
@@ -40,4 +40,4 @@ says 0 'unrecognized or unsupported algorithm' openssl ts -reply -in weak.tsr -t
 
 kill "$server"
 expect 143 wait "$server"
-must cs admin limits sub --clear all
+must cs key limits sub --clear all

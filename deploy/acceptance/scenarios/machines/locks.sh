@@ -1,16 +1,16 @@
 # shellcheck shell=bash disable=SC2154
 # Machines with enrolled cards unlock a key by themselves. The cards that a ceremony made cannot.
-says 3 'agreement key' cs admin key-settings pair --unlock request
+says 3 'agreement key' cs key settings pair --unlock request
 echo 'version = 1, rules = [{ keys = [pair] }, { keys = [pair], purposes = [admin] }]' >rules
 for device in amber cobalt; do
   new_cards $device-{1,2}
-  must cs admin add-agent "$work/people"/$device-{1,2}.enrol --device $device --key pair --node agents-$device --rules rules --accept-enrolments
+  must cs member add "$work/people"/$device-{1,2}.enrol --device $device --key pair --node agents-$device --rules rules --accept-enrolments
 done
 for machine in {amber,cobalt}-{1,2}; do
   with_cards "$machine"
   eventually cs node configure "agents-${machine%-*}" "${cards[@]}"
 done
-must cs admin key-settings pair --unlock request --wait "$limit"
+must cs key settings pair --unlock request --wait "$limit"
 soon 0 'key pair, unlock request; locked' cs status
 signs_with pair
 must grep -rq unlock-answered "$nodes/agents-amber/log"

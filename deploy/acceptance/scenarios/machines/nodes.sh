@@ -2,54 +2,54 @@
 # The ring gains a requester and nodes, moves nodes and replaces their keys. No file is edited by hand.
 # The key 'pair' needs both amber and cobalt, so each of its signatures shows that both follow the change.
 words=$(cs node new ci --role requester --home ci 2>said)
-says 1 '' cs admin add-requester ci.join --key pair,swa --yes
-says 6 '' cs admin add-requester ci.join --key pair,swa --words "x$words"
-must cs admin add-requester ci.join --key pair,swa --words "$words"
+says 1 '' cs member add-requester ci.join --key pair,swa --yes
+says 6 '' cs member add-requester ci.join --key pair,swa --words "x$words"
+must cs member add-requester ci.join --key pair,swa --words "$words"
 says 6 '' cs node install ci.welcome --home ci --fingerprint "$(printf '%064d' 0)"
 must cs node install ci.welcome --home ci --fingerprint "$(fingerprint)"
 signs_with pair --home ci
 
 # The devices come to depend on a new heartbeat source alone.
-must cs admin add-node beat --local --role heartbeat
-must cs admin guard --sources beat --need 1 --home ci
-says 5 '' cs admin add-node second --local --role coordinator
+must cs node add beat --local --role heartbeat
+must cs device guard --sources beat --need 1 --home ci
+says 5 '' cs node add second --local --role coordinator
 
-must cs admin add-node bots vault --local --role agents
+must cs node add bots vault --local --role agents
 echo 'version = 1, rules = [{ keys = [main] }]' >rules
 new_card bot
 with_cards bot
-must cs admin add-agent "$work/people/bot.enrol" --device amber --key main --node bots --rules rules --accept-enrolments
+must cs member add "$work/people/bot.enrol" --device amber --key main --node bots --rules rules --accept-enrolments
 eventually cs node configure bots "${cards[@]}"
 
 # Nodes get new keys, one of them after losing its disk.
-must cs admin replace-node beat --local
+must cs node replace beat --local
 lose bots
-must cs admin replace-node bots --local
+must cs node replace bots --local
 must cs node configure bots "${cards[@]}"
 # A node that is down while the only coordinator gets new keys would need the record as a file.
 await_up bot
-must cs admin replace-node coordinator --local --force
+must cs node replace coordinator --local --force
 signs_with pair
 for log in "$nodes"/coordinator/log "$nodes"/coordinator/log-*; do must cs audit verify "$log" --witness "$nodes/amber"; done
 
-must cs admin address amber "$(free_address)"
+must cs node address amber "$(free_address)"
 signs_with pair
 await_up amber basalt cobalt bot
-must cs admin address coordinator "$(free_address)" --force
+must cs node address coordinator "$(free_address)" --force
 signs_with pair --home ci
 await_up bot
 eventually cs doctor
 ! grep -l fork-seen "$nodes"/*/log/*.jsonl || fail "a witness took a new log for a fork"
 
 # On the ring's own machine a held card needs no invitation and no address, and one command ends all its copies.
-says 0 'restarts, to serve held keys' cs node invite bots guest
+says 0 'restarts, to serve held keys' cs member invite bots guest
 held=(--card held.card --pin-file "$work/people/bot.pin")
 must cs card new held --held-at bots "${held[@]}"
-must cs admin add-agent held.enrol --device amber --key main --accept-enrolments
-must cs admin allow-copy held --to vault
+must cs member add held.enrol --device amber --key main --accept-enrolments
+must cs card allow-copy held --to vault
 eventually cs card copy --to vault "${held[@]}"
 says 0 'destroyed at bots, vault' cs card destroy held
 
-for name in bot held bots vault pulse-1; do must cs admin revoke $name --yes; done
+for name in bot held bots vault pulse-1; do must cs member revoke $name --yes; done
 soon 1 'revokes this node.*remove its directory' cs doctor
 for node in bots vault pulse-1; do lose $node; done

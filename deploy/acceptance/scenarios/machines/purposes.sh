@@ -10,9 +10,9 @@ echo 'exports.answer = 42;' >index.js
 printf 'eyJhbGciOiJSUzI1NiJ9.e30' >token
 signed empty --evidence
 
-must cs admin purposes main document --digest-only false
+must cs key purposes main document --digest-only false
 signed index.js
-refused large 'countersign admin purposes main document'
+refused large 'countersign key purposes main document'
 refused token 'signing input of type jws'
 # A batch with such a file is refused before it is asked for.
 echo plain >plain
@@ -21,13 +21,13 @@ absent plain.sig
 
 must openssl req -new -newkey rsa:2048 -nodes -keyout /dev/null -subj /CN=test -outform DER -out csr.der
 must openssl asn1parse -inform DER -in csr.der -strparse 4 -noout -out request-info
-must cs admin purposes main jws CSR
-must cs admin purposes main csr jws
+must cs key purposes main jws CSR
+must cs key purposes main csr jws
 signed token --mode serial
 signed request-info --evidence
 refused index.js 'does not parse as csr'
 
-says 1 'x509, crl, ocsp' cs admin purposes main pdf
-must cs admin purposes main document
+says 1 'x509, crl, ocsp' cs key purposes main pdf
+must cs key purposes main document
 signed large
 for file in empty request-info; do must cs verify $file $file.sig --evidence $file.evidence --ring "$(fingerprint)"; done

@@ -2,22 +2,22 @@
 # A rehearsal proves a healthy ring, and names a damaged share and a killed device. Status shows the margin. Devices start with their
 # passphrase in a credential directory and in SoftHSM2, and take part in a refresh.
 soon 0 'epoch 0, margin 1: key main can lose 1 device' cs status
-soon 0 '^[0-9]* proved$' cs rehearse
+soon 0 '^[0-9]* proved$' cs ring rehearse
 has said 'proved  device  cobalt  *swa/' 'proved  machine'
 says 0 'lies beside the shares' cs doctor
-says 1 'no key' cs rehearse --key other
+says 1 'no key' cs ring rehearse --key other
 
 share=$(newest "$nodes"/basalt/shares/main-add-*.share)
 cp "$share" intact
 { head -c -8 intact && printf 'damaged!'; } >"$share"
-says 2 '"failed"' cs rehearse --key main --format json
+says 2 '"failed"' cs ring rehearse --key main --format json
 [ "$(jq -r '.findings[] | select(.state != "proved") | .name + " " + .share' said)" = 'basalt main/add' ] || fail "$(cat said)"
 cp intact "$share"
 
 says 1 'is running' cs node move-passphrase amber --to-credential "$work/credentials/amber.shares"
 kill_nodes amber
 soon 0 'margin 0: one more loss and key main cannot sign' cs status
-says 2 'failed  device  amber' cs rehearse --key main
+says 2 'failed  device  amber' cs ring rehearse --key main
 has said 'proved  device  cobalt'
 says 2 'one more loss and key main cannot sign' cs doctor
 
@@ -34,6 +34,6 @@ start_nodes amber cobalt
 soon 0 'margin 1: key main' cs status
 soon 0 'only the device.s unit has the credential' cs doctor
 [ "$(grep -c 'lies beside' said)" -eq 1 ] || fail "only basalt's passphrase is beside its shares: $(cat said)"
-says 0 'signed receipts' cs admin refresh main --wait "$limit"
+says 0 'signed receipts' cs key refresh main --wait "$limit"
 soon 0 'epoch [1-9][0-9]*, margin 1: key main' cs status
-soon 0 '^[0-9]* proved$' cs rehearse
+soon 0 '^[0-9]* proved$' cs ring rehearse

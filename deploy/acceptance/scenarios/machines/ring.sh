@@ -32,7 +32,7 @@ must json '.devices | length == 3' cs status
 eventually cs doctor
 
 kept=$(echo "$COUNTERSIGN_HOME"/ceremonies/local-*)
-must cs ceremony verify "$kept/transcript"
+must cs ring ceremony verify "$kept/transcript"
 must cmp "$kept/ring.jws" "$rings/local/ring.jws"
 must openssl verify -CAfile "$kept/certificates/swa.pem" "$kept"/certificates/*.pem
 
@@ -42,4 +42,4 @@ has arguments 'bcprov.*jar'
 for jar in deploy-lab deploy-cli- deploy-admin picocli; do lacks arguments $jar; done
 must ls -l "/proc/$(pid_of amber)/fd"
 for jar in deploy-lab deploy-cli- deploy-admin picocli; do lacks said $jar; done
-must cs drill simulate --seeds 1
+must cs lab drill simulate --seeds 1

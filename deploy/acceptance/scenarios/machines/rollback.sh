@@ -9,8 +9,8 @@ is_witnessed() { [ "$(witnessed basalt)" -gt "$(entries basalt | jq -s 'map(sele
 kill -STOP "$(pid_of coordinator)"
 cp -a "$nodes/coordinator" snapshot
 kill -CONT "$(pid_of coordinator)"
-must cs admin renew basalt
-must cs admin extend --days 900
+must cs ring renew basalt
+must cs member extend --days 900
 latest=$(cs status --format json | jq .record)
 kill_nodes coordinator
 for part in log journal records; do rm -r "${nodes:?}/coordinator/$part" && cp -a snapshot/$part "$nodes/coordinator"; done
@@ -47,9 +47,9 @@ says 1 'is running' cs node accept-rollback basalt --reason again --yes
 says 6 forked cs audit verify "$nodes/basalt" --witness "$nodes/agents-basalt"
 
 # A refresh cannot end without cobalt. The advice of doctor ends it.
-soon 5 'stands still' cs admin refresh main --wait 1
+soon 5 'stands still' cs key refresh main --wait 1
 soon 2 'resharing of key main: stands still.*cobalt (down: start it)' cs doctor
 start_nodes cobalt
-says 0 'key main is in epoch' cs admin refresh main --wait "$limit"
+says 0 'key main is in epoch' cs key refresh main --wait "$limit"
 await_up cobalt
 eventually cs doctor

@@ -63,14 +63,14 @@ id=$(cs sign --digest "$(sha256sum document | cut -d' ' -f1)" --name image --wai
 is_signature image.sig
 mkdir -p runner/rings/local
 cp -a "$COUNTERSIGN_HOME/rings/local/client" runner/rings/local/
-must cs download "${id:0:12}" --home runner --document document --evidence
+must cs request download "${id:0:12}" --home runner --document document --evidence
 verifies document
 "$countersign" combine document.evidence - -o /dev/stdout <document >combined.sig 2>said
 is_signature combined.sig
 must "$countersign" download "$id" -o >(cat >substituted.sig)
 wait $!
 is_signature substituted.sig
-says 6 '' cs download "$id" --document changed
+says 6 '' cs request download "$id" --document changed
 absent changed.sig
 cp "$nodes/coordinator/journal/events.journal" journal-copy
 "$countersign" audit evidence "${id:0:12}" journal-copy -o - >archived.evidence 2>said

@@ -50,11 +50,11 @@ for node in agents-amber agents-cobalt; do mv "$nodes/$node"/node.conf{.machines
 restart_nodes agents-amber agents-cobalt
 
 # A monitor has only an access token and the coordinator's certificate.
-must cs token create monitor --output monitor.token
-cs token certificates >coordinators.pem
+must cs member token create monitor --output monitor.token
+cs member token certificates >coordinators.pem
 port=$(sed -n 's/^ *api { host = "127.0.0.1", port = \([0-9]*\) }.*/\1/p' "$nodes/coordinator/node.conf")
 metrics() { curl -sS --cacert coordinators.pem -H "Authorization: Bearer $(cat monitor.token)" "https://127.0.0.1:$port/v1/metrics"; }
 soon 0 '^countersign_node_log_head_seconds{' metrics
-must cs token end monitor
+must cs member token end monitor
 says 0 bad-token metrics
 await_up ada dora

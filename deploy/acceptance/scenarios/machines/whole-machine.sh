@@ -10,23 +10,23 @@ says 0 'cobalt is in' "$countersign" backup --all --custodians "$people/north.en
 pin=$(fingerprint)
 has said "$pin"
 mv usb/cobalt-*.backup cobalt.backup
-must cs admin revoke cobalt --yes
-says 3 'cobalt is revoked' cs restore cobalt.backup
+must cs member revoke cobalt --yes
+says 3 'cobalt is revoked' cs backup restore cobalt.backup
 rm usb/coordinator-*
 says 0 'coordinator is in' cs backup seal coordinator -o usb
 signs
 stop_ring
 rm -r "$COUNTERSIGN_HOME"
 
-says 1 'add --fingerprint' cs restore usb/*
-says 3 'cobalt is revoked' cs restore cobalt.backup usb/* --fingerprint "$pin"
-says 4 'its words' cs restore usb/* --fingerprint "$pin"
+says 1 'add --fingerprint' cs backup restore usb/*
+says 3 'cobalt is revoked' cs backup restore cobalt.backup usb/* --fingerprint "$pin"
+says 4 'its words' cs backup restore usb/* --fingerprint "$pin"
 words=$(sed -n 's/.*its words: //p' said)
 says 3 'other words' at north backup release restore.request --words "babab $words"
 says 3 'not a custodian' at spare backup release restore.request --words "$words"
 for name in north east; do says 0 $name.piece at $name backup release restore.request --words "$words"; done
-says 4 'restore confirm' cs restore usb/* --fingerprint "$pin" --piece north.piece --piece east.piece
+says 4 'backup restore confirm' cs backup restore usb/* --fingerprint "$pin" --piece north.piece --piece east.piece
 must cs up --wait 600
 says '[345]' '' cs sign "$(document)" --wait 5
-says 0 'is active: restored' cs restore confirm --no-refresh --wait "$limit"
+says 0 'is active: restored' cs backup restore confirm --no-refresh --wait "$limit"
 signs

@@ -2,7 +2,7 @@
 # A fourth device joins from its own machine, and the threshold becomes 3. People approve and sign while it is still absent.
 # It runs from the Debian package.
 words=$(on dolomite join --device dolomite --address "$(free_address)" 2>said)
-change=(admin add-device dolomite.join --threshold 3 --words "$words")
+change=(device add dolomite.join --threshold 3 --words "$words")
 approve "$(ask "${change[@]}")" ada fay
 soon '[45]' dolomite.welcome cs "${change[@]}" --wait 1
 

@@ -19,13 +19,13 @@ rm "$nodes/hub/notify.conf"
 stop_listening "$PWD/notices"
 
 # People answer a rehearsal with their cards, and the next one asks them again.
-soon 4 'pending person  ada' cs rehearse
+soon 4 'pending person  ada' cs ring rehearse
 says 0 'a rehearsal waits for your card' at ada inbox
 says 0 'has answered' at ada rehearse --card "$(card_of ada)"
-says 4 'proved  person  ada .*agreement key' cs rehearse
+says 4 'proved  person  ada .*agreement key' cs ring rehearse
 has said 'pending person  bo'
 for name in bo cy dee; do says 0 'has answered' at $name rehearse --card "$(card_of $name)"; done
-soon 0 'proved  person  bo' cs rehearse
+soon 0 'proved  person  bo' cs ring rehearse
 has said 'locked  device  amber  *swa/'
 says 0 'no rehearsal is waiting' at dee rehearse --card "$(card_of dee)"
-says 4 'pending person  ada' cs rehearse --key main
+says 4 'pending person  ada' cs ring rehearse --key main

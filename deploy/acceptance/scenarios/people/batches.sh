@@ -3,13 +3,13 @@
 # requester sign alone until its count is used. Another grant ends when a person refuses it.
 for name in a b c one two three four; do echo "$name, $(next document)" >$name.txt; done
 cs key public nightly >nightly.pem
-says 3 'use a batch' cs grant --key main --count 2
+says 3 'use a batch' cs request grant --key main --count 2
 
 grant=$(ask grant --key nightly --count 3 --valid 2h)
 says 0 grant at ada approve "$grant" --yes
 says 3 'not approved' cs sign one.txt --key nightly --grant
 says 0 grant at cy approve "$grant" --yes
-says 0 "$grant" cs grant --key nightly --count 3 --valid 2h
+says 0 "$grant" cs request grant --key nightly --count 3 --valid 2h
 must cs sign one.txt --key nightly --grant
 
 batch=$(ask sign a.txt b.txt c.txt)

@@ -2,7 +2,7 @@
 # The running devices get a locked CA key by a second ceremony. People approve its root, a certificate and a revocation.
 echo 'version = 2, ring = team, lead = basalt
 keys = [ { name = ca, purposes = [ x509, crl, ocsp, csr ], bits = 2048, threshold = 2, quorum = 2 } ]' >keys.conf
-must cs admin add-key keys.conf --output keys.plan
+must cs key add keys.conf --output keys.plan
 table=$(free_address)
 "$countersign" ceremony table keys.plan --listen "$table" --home "$PWD/table" 2>table.log &
 joined=($!)
@@ -13,7 +13,7 @@ for device in amber basalt cobalt; do
 done
 for pid in "${joined[@]}"; do wait "$pid" || fail "the ceremony: $(tail ./*.log)"; done
 transcript=$(echo table/ceremonies/team-*/transcript)
-approved admin add-key "$transcript" --unlock request
+approved key add "$transcript" --unlock request
 locks ca 'request; locked (2 of ada, bo, cy, dee): amber, basalt, cobalt'
 # Whichever byte of a transcript is changed, it is found.
 sample=(500)

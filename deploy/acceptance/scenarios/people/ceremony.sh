@@ -18,7 +18,7 @@ END
 declare -A joined
 # open_table: a new plan, and the table, which prints each party's command.
 open_table() {
-  says 0 '2 people (.*) could sign alone' cs ceremony plan ring.conf --output "$(next plan).plan"
+  says 0 '2 people (.*) could sign alone' cs ring ceremony plan ring.conf --output "$(next plan).plan"
   with_cards ada
   rm -f table.log
   "$countersign" ceremony table "$(newest ./*.plan)" --listen "$table" --home "$work/machines/table" "${cards[@]}" 2>table.log &
@@ -46,10 +46,10 @@ other_software() { exec java -XX:TieredStopAtLevel=1 -cp "$(product_path):$root/
 
 # One device runs other software: everybody stops.
 open_table
-says 1 '' cs ceremony table 1.plan --listen "$(free_address)" --home no-card
+says 1 '' cs ring ceremony table 1.plan --listen "$(free_address)" --home no-card
 with_cards cy
-says 3 '' cs ceremony table 1.plan --listen "$(free_address)" --home other-card "${cards[@]}"
-says 6 '' cs join --plan "$(printf '%064d' 0)" --seat amber --table "$table" --home stranger
+says 3 '' cs ring ceremony table 1.plan --listen "$(free_address)" --home other-card "${cards[@]}"
+says 6 '' cs ring join --plan "$(printf '%064d' 0)" --seat amber --table "$table" --home stranger
 JOINER=other_software join cobalt --accept-roster
 for party in amber basalt hub operator; do join $party --accept-roster; done
 all_end 6
@@ -84,7 +84,7 @@ boot amber basalt cobalt hub
 
 transcript=$(newest "$work"/machines/table/ceremonies/team-*/transcript)
 cp "$(dirname "$transcript")/team.connection" "$people/ring.connection"
-says 0 'card of the temporary administrator ada' cs ceremony verify "$transcript" --plan ring.conf --certificates certificates
+says 0 'card of the temporary administrator ada' cs ring ceremony verify "$transcript" --plan ring.conf --certificates certificates
 must openssl verify -CAfile certificates/swa.pem certificates/{amber,basalt,cobalt,ada,bo,cy,dee}.pem
 must openssl verify -CAfile certificates/temporary/administrator.pem certificates/temporary/{amber,cy,table}.pem
 cp certificates/swa.pem "$work"

@@ -16,7 +16,7 @@ for name in a b c; do echo "the file $name" >$name; done
 
 short=$(delegate eve --to cy --until 20s)
 must on vault-2 node invite vault-2 desk
-approved admin add-role desk --holders ada,cy --held-at vault-2 --invitation desk.invitation --key nightly
+approved member add-role desk --holders ada,cy --held-at vault-2 --invitation desk.invitation --key nightly
 id=$(ask sign a --key main)
 eventually destroyed "$short"
 says 3 'ended\|expired' at cy approve "$id" --for eve
@@ -52,15 +52,15 @@ says 4 '' cs sign c --key nightly --wait 2
 says 3 revoked at ada approve "$id" --for dee
 says 0 'ada, cy can act as desk' at cy card share-role desk
 says 0 'refused .* for desk' at ada refuse "$id" --for desk --reason 'not this one'
-must cs cancel "$id"
+must cs request cancel "$id"
 
 # A delegation for one request unlocks the admin key, for a record that revokes another.
 once=$(delegate eve --to dee --until 1d --keys swa --count 1)
-id=$(ask admin revoke-delegation "${joint:0:8}")
+id=$(ask member revoke-delegation "${joint:0:8}")
 says 0 'also unlocks' at dee approve "$id" --for eve
 must destroyed "$once"
 must at ada approve "$id"
-must cs admin revoke-delegation "${joint:0:8}" --wait "$limit"
+must cs member revoke-delegation "${joint:0:8}" --wait "$limit"
 eventually destroyed "$joint"
 
 # A revocation destroys the node's copy while the coordinator is down, and is completed later.

@@ -12,25 +12,25 @@ boot vault-{1,2}
 await_held_keys vault-{1,2}
 
 for name in eve wrong new; do echo "the PIN of $name" >"$people/$name.pin"; done
-says 1 'node invite' at eve card new eve --held-at vault-1
+says 1 'member invite' at eve card new eve --held-at vault-1
 must on vault-1 node invite vault-1 eve
 new_card eve --held-at vault-1 --invitation eve.invitation
 has said 'held    at vault-1'
 serial=$(awk '$1 == "serial" { print $2 }' said)
 says 1 invitation at eve card new eve --held-at vault-1 --invitation eve.invitation --card again.card --output again.enrol
-approved admin add-agent "$people/eve.enrol" --device all --key swa,main --accept-enrolments
+approved member add "$people/eve.enrol" --device all --key swa,main --accept-enrolments
 
 # The card approves a record, and so unlocks the admin key. Each use wraps the key under a fresh random number.
-says 3 'admin allow-copy' at eve card copy --to vault-2
+says 3 'card allow-copy' at eve card copy --to vault-2
 before=$(random vault-1)
-approvers='eve dee' approved admin allow-copy eve --to vault-2 --address "$(held_keys_of vault-2)"
-says 0 'person eve, key held at vault-1 and vault-2' cs admin members
+approvers='eve dee' approved card allow-copy eve --to vault-2 --address "$(held_keys_of vault-2)"
+says 0 'person eve, key held at vault-1 and vault-2' cs member list
 [ "$(random vault-1)" != "$before" ] || fail "the random number did not change"
 echo 'to be refused' >bad
 id=$(ask sign bad)
 must at eve refuse "$id" --reason 'not this one'
 says 4 'eve declined: not this one' cs sign bad --wait 1
-must cs cancel "$id"
+must cs request cancel "$id"
 soon 0 'held at vault-1, vault-2' at eve card copy --to vault-2
 [ "$(random vault-2)" != "$(random vault-1)" ] || fail "the copies share a random number"
 

@@ -5,7 +5,7 @@ echo 'not the PIN of ada' >wrong.pin
 says 1 'wrong PIN' at ada inbox --card old.card --pin-file wrong.pin
 new_card ada
 cheapen ada
-change=(admin replace-card "$people/ada.enrol" --words "$(words_of ada)")
+change=(member replace-card "$people/ada.enrol" --words "$(words_of ada)")
 id=$(ask "${change[@]}")
 says 3 card at ada approve "$id" --yes
 says 0 ada at cy approve "$id" --yes

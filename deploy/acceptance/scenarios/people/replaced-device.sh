@@ -4,7 +4,7 @@ pin=$(fingerprint)
 destroy amber
 eventually is amber down
 words=$(on emerald join --device emerald --address "$(free_address)" 2>said)
-change=(admin replace-device amber --with emerald.join --words "$words")
+change=(device replace amber --with emerald.join --words "$words")
 approve "$(ask "${change[@]}")" ada fay
 soon '[45]' emerald.welcome cs "${change[@]}" --wait 1
 says 0 'start it' on emerald join emerald.welcome --fingerprint "$pin"

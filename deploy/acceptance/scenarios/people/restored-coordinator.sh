@@ -4,7 +4,7 @@ approved backup hub --custodians ada,dee,fay --need 2 -o usb
 says 0 'hub is in' on hub backup seal hub -o usb
 approved ca revoke "$work/www.pem" --reason superseded -o ca.crl
 approved ca ocsp "$work/www.pem" -o responses
-must cs admin welcome --output ring.welcome
+must cs node welcome --output ring.welcome
 destroy hub
 says 2 '' cs status
 

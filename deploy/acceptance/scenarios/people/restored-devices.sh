@@ -2,7 +2,7 @@
 # Two of the four devices are lost, so fewer than t remain. Custodians restore them on empty machines, with their locks.
 approved backup basalt emerald --custodians ada,dee,fay --need 2 -o usb
 for device in basalt emerald; do says 0 "$device is in" on $device backup seal $device -o usb; done
-must cs admin welcome --output ring.welcome
+must cs node welcome --output ring.welcome
 pin=$(fingerprint cobalt)
 destroy basalt emerald
 soon '[1-9]' 'key main: .*needs 3' cs doctor
@@ -10,7 +10,7 @@ soon '[1-9]' 'key main: .*needs 3' cs doctor
 with_cards dee fay
 tickets=()
 for device in basalt emerald; do
-  says 4 'restore confirm' on $device restore usb/"$device"-*.backup "${cards[@]}" --welcome ring.welcome --fingerprint "$pin"
+  says 4 'backup restore confirm' on $device restore usb/"$device"-*.backup "${cards[@]}" --welcome ring.welcome --fingerprint "$pin"
   tickets+=("$(grep -oE "$device:[0-9a-z-]+:[0-9a-z-]+" said | tail -n 1)")
 done
 boot basalt emerald

@@ -1,9 +1,9 @@
 # shellcheck shell=bash disable=SC2154
 # Changes of quorum, chained approvals, approved manufacturers, longer lifetimes and a member's certificate.
 cs key public nightly >nightly.pem
-says '[13]' '' cs admin quorum nightly 1
-approved admin quorum nightly 3
-approved admin key-settings nightly --chained
+says '[13]' '' cs key quorum nightly 1
+approved key quorum nightly 3
+approved key settings nightly --chained
 file=$(document)
 id=$(ask sign "$file" --key nightly)
 approve "$id" ada dee
@@ -16,20 +16,20 @@ grep -o 'eyJ[A-Za-z0-9_-]*' "$file.evidence" | jq -Rr 'gsub("-"; "+") | gsub("_"
 [ "$(grep -cE '^[0-9a-f]{64}$' links)" -eq 4 ] || fail "want two chains of three approvals: $(cat links)"
 
 # A repeated command makes no second request, and another change can replace it.
-id=$(ask admin key-settings nightly --veto)
-[ "$(ask admin key-settings nightly --veto)" = "$id" ] || fail "a repeated command made another request"
-approved admin key-settings nightly --no-chained --replace-pending
-approved admin quorum nightly 2
+id=$(ask key settings nightly --veto)
+[ "$(ask key settings nightly --veto)" = "$id" ] || fail "a repeated command made another request"
+approved key settings nightly --no-chained --replace-pending
+approved key quorum nightly 2
 
 must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout acme.key -out acme.pem -subj /O=Acme -days 2
-approved admin manufacturer add acme acme.pem --card-model 'Key 5=FIPS 140-3'
+approved ring manufacturer add acme acme.pem --card-model 'Key 5=FIPS 140-3'
 new_card fay
 cheapen fay
-says 3 manufacturer cs admin add-agent "$people/fay.enrol" --device all --accept-enrolments
-approved admin manufacturer remove acme
+says 3 manufacturer cs member add "$people/fay.enrol" --device all --accept-enrolments
+approved ring manufacturer remove acme
 
-approved admin extend --days 900
-says 0 ' card until ' cs admin record
+approved member extend --days 900
+says 0 ' card until ' cs ring record
 none "a card was not extended" grep -P " card until (?!$(date -u -d '+900 days' +%Y))" said
-approved admin certificate dee --output dee.pem
+approved member certificate dee --output dee.pem
 must openssl verify -CAfile "$work/swa.pem" dee.pem

@@ -4,23 +4,23 @@
 yields() { [ "$(copy_yields amber)" = "$1" ] || fail "a copy of amber yields '$(copy_yields amber)', want '$1'"; }
 cs key public nightly >nightly.pem
 says '[01]' '\[swa, main, ca\] are locked by approvers\|are locked by approvers' on amber doctor --all
-says 1 'file, arming or request' cs admin key-settings nightly --unlock never
-says 1 'nothing to unlock' cs unlock swa
+says 1 'file, arming or request' cs key settings nightly --unlock never
+says 1 'nothing to unlock' cs key unlock swa
 yields nightly
 
-id=$(ask admin refresh swa)
+id=$(ask key refresh swa)
 says 0 'also unlocks the share of key swa' at ada approve "$id" --yes
 reboot_nodes amber basalt
 soon 0 'ada must approve again, to unlock amber, basalt' cs status
 approve "$id" dee ada
-says 0 'key swa is in epoch' cs admin refresh swa --wait "$limit"
+says 0 'key swa is in epoch' cs key refresh swa --wait "$limit"
 
-for mode in request arming; do approved admin key-settings nightly --unlock $mode; done
+for mode in request arming; do approved key settings nightly --unlock $mode; done
 locks nightly 'arming; locked (2 of ada, bo, cy, dee): amber, basalt, cobalt'
 yields ''
 file=$(document)
-says 5 'countersign unlock nightly' cs sign "$file" --key nightly --wait 1
-says '[12]' "too few devices are armed to sign: run 'countersign unlock nightly'" cs doctor
+says 5 'countersign key unlock nightly' cs sign "$file" --key nightly --wait 1
+says '[12]' "too few devices are armed to sign: run 'countersign key unlock nightly'" cs doctor
 approved unlock nightly
 must cs sign "$file" --key nightly --wait "$limit"
 verifies "$file" nightly.pem
@@ -28,6 +28,6 @@ locks nightly 'arming; armed: amber, basalt, cobalt'
 reboot_nodes amber
 locks nightly 'arming; armed: basalt, cobalt; locked (2 of ada, bo, cy, dee): amber'
 
-approved admin key-settings nightly --unlock file
+approved key settings nightly --unlock file
 approved unlock nightly
 yields nightly

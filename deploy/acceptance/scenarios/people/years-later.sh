@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # The ring is switched off for three years while its admin key waits to be armed. The expired cards unlock it, and renew themselves.
-approved admin key-settings swa --unlock arming
+approved key settings swa --unlock arming
 running=()
 for node in "$nodes"/*; do [ ! -e "$work/pids/${node##*/}" ] || running+=("${node##*/}"); done
 end_nodes "${running[@]}"
@@ -8,6 +8,6 @@ set_clock $(($(date +%s) + 1095 * 86400))
 boot basalt cobalt dolomite emerald hub
 await_up basalt cobalt dolomite emerald
 locks swa 'arming; locked (.*): emerald, basalt, cobalt, dolomite;'
-says 3 'expired.*countersign admin renew --all' cs sign "$(document)" --wait 0
+says 3 'expired.*countersign ring renew --all' cs sign "$(document)" --wait 0
 approved unlock swa
-approved admin renew --all
+approved ring renew --all

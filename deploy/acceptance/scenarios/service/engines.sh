@@ -27,7 +27,7 @@ opens local:demo "$work/first.jwe"
 # engine FILTER: it holds for the token.
 engine() { answers 200 /v1/admin/engines --config "$work/operator.conf" && jq -er ".. | objects | select(.name == \"hsm\") | $1" body; }
 must engine '.uses == 0'
-must cs admin engine add hsm --kind pkcs11 --fingerprint "$(engine .fingerprint)" --yes
+must cs service engine add hsm --kind pkcs11 --fingerprint "$(engine .fingerprint)" --yes
 token_has_worked() { encrypts local:demo new.jwe && opens local:demo new.jwe && engine '.uses > 0'; }
 eventually token_has_worked
 

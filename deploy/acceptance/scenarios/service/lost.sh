@@ -13,7 +13,7 @@ unseals() {
   logon local:demo "$(cat password)"
 }
 
-must "$countersign" admin add-node $node --local --role service --domain shared --key main --yes
+must "$countersign" node add $node --local --role service --domain shared --key main --yes
 unseals
 opens local:demo "$work/shared.jwe"
 encrypts local:demo second.jwe
@@ -22,16 +22,16 @@ encrypts local:demo second.jwe
 new_cards north south
 must cs backup $node --custodians "$people/north.enrol,$people/south.enrol" --need 2 --accept-enrolments -o early
 jose jwk gen -i '{"kty": "oct", "bytes": 32}' -o supplied.jwk
-cs service import-key --node $node >import.jwk
+cs service key import-key --node $node >import.jwk
 jose jwe enc -I supplied.jwk -k import.jwk -c -o supplied.jwe
-must cs service import invoices supplied.jwe --node $node
+must cs service key import invoices supplied.jwe --node $node
 encrypts local:demo imported.jwe
 soon 0 "run 'countersign backup $node'" cs service status --node $node
 says 0 'partly-stale: it lacks invoices:3-' cs backup list
 must cs backup seal $node -o usb
 eventually health '.ready and .reason == ""'
 says 0 'current$' cs backup list
-must cs service rotate invoices --node $node
+must cs service key rotate invoices --node $node
 encrypts local:demo fourth.jwe
 says 0 'nothing to move' cs service archive-log archive --config "$nodes/$node/node.conf"
 
@@ -39,25 +39,25 @@ lose $node
 with_cards north south
 must "$countersign" restore usb/* "${cards[@]}"
 unseals
-says 0 "$(header fourth.jwe kid)" cs service rotate invoices --node $node --format json
+says 0 "$(header fourth.jwe kid)" cs service key rotate invoices --node $node --format json
 for output in imported.jwe fourth.jwe; do opens local:demo $output; done
 
 lose $node
-must "$countersign" admin replace-node $node --local --yes
+must "$countersign" node replace $node --local --yes
 unseals
 for output in fourth.jwe second.jwe; do opens local:demo $output; done
 call local:demo decrypt billing archive invoice imported.jwe 422
 shows '.code == "key-missing"'
-says 0 '^invoices  *4  *current' cs service keys --node $node
+says 0 '^invoices  *4  *current' cs service key list --node $node
 
-must cs admin revoke $node --yes
+must cs member revoke $node --yes
 kill_nodes $node
 
 # The backup of a replaced and revoked service still gives its store, and the next service the imported key.
-says 3 'restore --store-only' cs restore usb/* "${cards[@]}"
-must cs restore usb/* --store-only rescued "${cards[@]}"
+says 3 'backup restore --store-only' cs backup restore usb/* "${cards[@]}"
+must cs backup restore usb/* --store-only rescued "${cards[@]}"
 node=crypto-4
-must "$countersign" admin add-node $node --local --role service --domain shared --key main --yes
+must "$countersign" node add $node --local --role service --domain shared --key main --yes
 eventually health '.policy == 1'
 kill_nodes $node
 rm -r "$nodes/$node/service/store"
@@ -65,5 +65,5 @@ mv rescued "$nodes/$node/service/store"
 start_nodes $node
 unseals
 opens local:demo imported.jwe
-must cs admin revoke $node --yes
+must cs member revoke $node --yes
 kill_nodes $node

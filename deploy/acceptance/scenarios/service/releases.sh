@@ -24,13 +24,13 @@ rm files/leaving
 
 url=$(url_of service)
 cp "$nodes/service/service/tls.pem" service.pem
-must "$countersign" admin add-key releases --purpose licence --yes
+must "$countersign" key add releases --purpose licence --yes
 says 1 "leaves the package" cs release leaving.tar --product pump --version 1.0 --until 2d
 absent leaving.tar.bundle.pending
 must cs release pump.tar --product pump --version 1.0 --until 2d -o pump.bundle
 must cs release latest pump.bundle -o pump.latest
 must cs release trust -o trust.jwks
-must cs install pump.bundle --trust trust.jwks --into offline
+must cs release install pump.bundle --trust trust.jwks --into offline
 must cmp offline/current/active files/firmware
 
 suites=(message-recovery needham-schroeder-lowe x509-two-way authenticated-dh broadcast broadcast-dh anonymous-rsa anonymous-dh)
@@ -42,8 +42,8 @@ products {
   valve { $terms }
 }
 END
-must cs service trust trust.jwks
-must cs service publish pump.bundle --latest pump.latest
+must cs release trust-service trust.jwks
+must cs release publish pump.bundle --latest pump.latest
 pieces=$(echo "$nodes"/service/service/mirror/*.pieces)
 
 openssl x509 -in P-1.pem -outform der -out terminal.der
@@ -57,27 +57,27 @@ must cmp by-hand.tar pump.tar
 
 anybody=(--from "$url" --trust trust.jwks)
 first=("${anybody[@]}" --key P-1.key --cert P-1.pem)
-must cs fetch pump "${first[@]}" --ticket --into online
+must cs release fetch pump "${first[@]}" --ticket --into online
 must cmp online/current/firmware files/firmware
 for suite in "${suites[@]}"; do
   case $suite in
-    broadcast* | anonymous*) must cs fetch pump "${anybody[@]}" --suite "$suite" -o "$suite.bundle" ;;
-    *) must cs fetch pump "${first[@]}" --suite "$suite" -o "$suite.bundle" ;;
+    broadcast* | anonymous*) must cs release fetch pump "${anybody[@]}" --suite "$suite" -o "$suite.bundle" ;;
+    *) must cs release fetch pump "${first[@]}" --suite "$suite" -o "$suite.bundle" ;;
   esac
   holds "$suite.bundle"
 done
 
-must cs service deliver pump --to P-1.pem -o delivery
-says 6 "another recipient" cs fetch pump "${anybody[@]}" --key P-2.key --cert P-2.pem --delivery delivery
-says 3 "not issued by a manufacturer" cs fetch pump "${anybody[@]}" --key P-3.key --cert P-3.pem
-says 3 "does not allow the suite" cs fetch valve "${anybody[@]}" --suite anonymous-dh
+must cs release deliver pump --to P-1.pem -o delivery
+says 6 "another recipient" cs release fetch pump "${anybody[@]}" --key P-2.key --cert P-2.pem --delivery delivery
+says 3 "not issued by a manufacturer" cs release fetch pump "${anybody[@]}" --key P-3.key --cert P-3.pem
+says 3 "does not allow the suite" cs release fetch valve "${anybody[@]}" --suite anonymous-dh
 
 cp "$pieces" intact
 printf changed | dd of="$pieces" bs=1 seek=1500000 conv=notrunc status=none
-says 6 "piece 1 of the package was changed" cs fetch pump "${first[@]}" --delivery delivery
+says 6 "piece 1 of the package was changed" cs release fetch pump "${first[@]}" --delivery delivery
 absent pump-1.0.bundle
 cp intact "$pieces"
-says 0 'resuming at 1048576' cs fetch pump "${first[@]}" --delivery delivery
+says 0 'resuming at 1048576' cs release fetch pump "${first[@]}" --delivery delivery
 must cmp pump-1.0.bundle pump.bundle
 
 for entry in release-published delivery-written '"suite":"authenticated-dh"' link-certificate; do

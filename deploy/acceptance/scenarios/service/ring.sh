@@ -39,7 +39,7 @@ must cs up --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 1 --coordin
   --import-key own.enc --import-passphrase-file passphrase --wait 600
 eventually is_one_cluster
 must cs up --service --wait 600
-grep '^ *countersign do ' said >"$work/first-call"
+grep '^ *countersign service do ' said >"$work/first-call"
 keep_public_key
 signs_as_openssl main own.key plain
 says 3 '' cs sign "$(document)" --mode serial

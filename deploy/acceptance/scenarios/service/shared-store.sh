@@ -3,12 +3,12 @@
 # One is revoked, and the Java client fails over to the other.
 begin_as_demo
 mv local:demo other-domain
-must "$countersign" admin add-node crypto-1 crypto-2 --local --role service --domain shared --key main \
+must "$countersign" node add crypto-1 crypto-2 --local --role service --domain shared --key main \
   --database-url "$db_url" --database-password-file "$db_password" --yes
 requester=$(grep -o -m1 '"ring:[^"]*"' "$ring/policy.conf")
 sed -e 's/^domain = main/domain = shared/' -e "s/\"local:archive\"/$requester/" \
   -e 's/^\( *invoices *{ mechanism = A256GCM\)/\1, importable = true/' "$ring/policy.conf" >shared.conf
-must cs admin policy shared.conf --yes
+must cs service policy shared.conf --yes
 for node in crypto-1 crypto-2; do
   eventually health '.policy == 1'
   must cs service unseal --node $node --wait "$limit"
@@ -25,7 +25,7 @@ call local:demo decrypt billing archive invoice "$work/first.jwe" 422
 shows '.code == "decryption-failed"'
 refused 401 token-invalid /v1/do -H @other-domain --data @call.json
 
-must cs service rotate invoices --node crypto-1
+must cs service key rotate invoices --node crypto-1
 both_have_rotated() {
   node=crypto-1 encrypts local:demo one.jwe
   node=crypto-2 encrypts local:demo two.jwe
@@ -35,12 +35,12 @@ eventually both_have_rotated
 node=crypto-1
 opens local:demo two.jwe
 
-must cs admin revoke crypto-1 --yes
+must cs member revoke crypto-1 --yes
 eventually health '.state == "sealed" and (.reason | test("revoked"))'
 cat "$nodes"/crypto-[12]/service/tls.pem >both.pem
 must cs 'do' decrypt "${invoices[@]}" first.jwe -o certified --service "$(url_of crypto-1),$(url_of crypto-2)" --trust both.pem \
   --certificate "$ring/client/keys/tls.p12" --password-file "$ring/client/keys/tls.passphrase"
 must cmp certified invoice
-must cs admin revoke crypto-2 --yes
+must cs member revoke crypto-2 --yes
 cp two.jwe "$work/shared.jwe"
 for node in crypto-1 crypto-2; do lose $node; done

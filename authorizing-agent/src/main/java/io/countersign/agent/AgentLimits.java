@@ -3,7 +3,7 @@ package io.countersign.agent;
 import java.time.Duration;
 
 /**
- * The resource limits of an agents' node.
+ * The resource limits of an approvers' node.
  *
  * @param pendingPerAgent the most approvals in progress for one agent; further requests get Busy
  * @param keptPerAgent the most approvals cached for one agent; the oldest is evicted first

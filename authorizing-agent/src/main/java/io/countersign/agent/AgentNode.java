@@ -42,9 +42,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The root behavior of an agents' node. Opens coordinators' envelopes, routes each approval request
- * to its agent's actor, sends the replies and answers probes. An envelope that cannot be opened is
- * logged and has no other effect (I8).
+ * The root behavior of an approvers' node. Opens coordinators' envelopes, routes each approval
+ * request to its agent's actor, sends the replies and answers probes. An envelope that cannot be
+ * opened is logged and has no other effect (I8).
  *
  * <p>If the audit log cannot be written, the node sends no pending approval and halts: see {@link
  * HaltedAgentNode}.
@@ -250,7 +250,8 @@ public final class AgentNode {
         return onNextRecord(opened.from(), told);
       }
       throw new WireException(
-          "wire:type", opened.from() + " sent a message type that an agents' node does not accept");
+          "wire:type",
+          opened.from() + " sent a message type that an approvers' node does not accept");
     } catch (WireException refused) {
       notices.badMessage(refused.check(), String.valueOf(refused.getMessage()));
       return Behaviors.same();

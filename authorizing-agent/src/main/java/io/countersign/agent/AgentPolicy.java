@@ -3,7 +3,7 @@ package io.countersign.agent;
 import java.util.Locale;
 
 /**
- * The built-in approval policies for a card hosted on an agents' node. A person who approves
+ * The built-in approval policies for a card hosted on an approvers' node. A person who approves
  * manually holds their own card and has no policy.
  */
 public enum AgentPolicy implements ApprovalPolicy {

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The configuration and collaborators of an agents' node. The node closes the cards and the log
+ * The configuration and collaborators of an approvers' node. The node closes the cards and the log
  * when it stops; the caller closes the identity and agreement keys.
  *
  * @param name the node's name in the ring's configuration record
@@ -101,8 +101,8 @@ public record AgentSetup(
   /**
    * Checks that a node's identity key and cards are those that the ring lists.
    *
-   * @throws IllegalArgumentException if the ring lists no agents' node with this name and key, or
-   *     does not list one of the cards or people at this node
+   * @throws IllegalArgumentException if the ring lists no approvers' node with this name and key,
+   *     or does not list one of the cards or people at this node
    */
   public static void requireFitting(
       String name, Ring ring, IdentitySigner identity, List<Seat> seats, List<String> people) {
@@ -112,7 +112,7 @@ public record AgentSetup(
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "ring " + ring.name() + " has no agents' node " + name));
+                        "ring " + ring.name() + " has no approvers' node " + name));
     check(
         self.serial().equals(identity.publicKey().serial()),
         "the identity key of "

@@ -7,9 +7,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides whether a card hosted on an agents' node approves a request. The node consults the policy
- * only after all of its own checks have passed, so a policy can narrow what is approved but never
- * widen it. {@link AgentPolicy} has the built-in policies. See docs/develop/java-client.md#your-own-cards-and-approval-policies.
+ * Decides whether a card hosted on an approvers' node approves a request. The node consults the
+ * policy only after all of its own checks have passed, so a policy can narrow what is approved but
+ * never widen it. {@link AgentPolicy} has the built-in policies. See
+ * docs/develop/java-client.md#your-own-cards-and-approval-policies.
  */
 @FunctionalInterface
 public interface ApprovalPolicy {

@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * The private-key operations of an approver's card. No method returns a private key, so an
  * implementation can keep its keys in a smart card, an HSM or a remote service. {@link Card} is the
- * implementation for PKCS#12 files. Implementations must be thread-safe. See docs/develop/java-client.md#your-own-cards-and-approval-policies.
+ * implementation for PKCS#12 files. Implementations must be thread-safe. See
+ * docs/develop/java-client.md#your-own-cards-and-approval-policies.
  */
 public interface ApproverCard extends AutoCloseable {
   /** Returns the approver's name in the ring's configuration record. */

@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The behavior of an agents' node whose audit log cannot be written. It sends no approval (I7),
+ * The behavior of an approvers' node whose audit log cannot be written. It sends no approval (I7),
  * answers probes with the reason and declines requests temporarily. Once the log accepts an entry
  * again it fails with {@link LogStopped}, so that the node restarts from its log.
  */

@@ -4,7 +4,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.wire.AgentProtocol;
 
 /**
- * An approver hosted on an agents' node, with any implementation of card and policy. Pass it to
+ * An approver hosted on an approvers' node, with any implementation of card and policy. Pass it to
  * {@link AgentNode#create(AgentSetup, java.util.List)}.
  */
 public record HostedAgent(ApproverCard card, ApprovalPolicy policy) {

@@ -40,6 +40,6 @@ final class InboundGate {
     if (failed.cause() instanceof RuntimeException cause) {
       throw cause;
     }
-    throw new IllegalStateException("the agents' node failed", failed.cause());
+    throw new IllegalStateException("the approvers' node failed", failed.cause());
   }
 }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A manual approver: a person who holds their own card. Makes the same checks as an agents' node
+ * A manual approver: a person who holds their own card. Makes the same checks as an approvers' node
  * and produces the same evidence. The caller closes the card.
  */
 public final class OwnHand {
@@ -117,7 +117,7 @@ public final class OwnHand {
    * @param id the id of the request that the person means to approve
    * @param signedRequest the requester's JWS, from an untrusted source
    * @param content the document, if the request's form is {@code content}
-   * @throws EvidenceException with the same check codes as an agents' node
+   * @throws EvidenceException with the same check codes as an approvers' node
    */
   public SignedApproval approve(Octets id, String signedRequest, @Nullable Octets content) {
     Entitlement first = entitlements(id, signedRequest, content).get(0);

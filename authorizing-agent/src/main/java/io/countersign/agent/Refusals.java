@@ -9,7 +9,7 @@ import io.countersign.protocol.wire.Refusal.Code;
 import java.util.Map;
 import java.util.Set;
 
-/** Builds the refusals that an agents' node sends to a coordinator. */
+/** Builds the refusals that an approvers' node sends to a coordinator. */
 final class Refusals {
   private static final Map<String, Code> CODES =
       Map.of(

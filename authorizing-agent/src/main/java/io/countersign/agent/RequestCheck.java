@@ -92,7 +92,7 @@ final class RequestCheck {
             + agent.name()
             + " expired at "
             + Instant.ofEpochSecond(agent.notAfter())
-            + ": run 'countersign admin renew --all'");
+            + ": run 'countersign ring renew --all'");
   }
 
   /**

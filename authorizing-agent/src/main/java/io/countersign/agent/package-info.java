@@ -1,6 +1,6 @@
 /**
- * The agents' node, which hosts approvers' cards and signs their approvals, and the same checks for
- * people who hold their own card.
+ * The approvers' node, which hosts approvers' cards and signs their approvals, and the same checks
+ * for people who hold their own card.
  *
  * <ul>
  *   <li>Node: {@link io.countersign.agent.AgentNode} is the entry point, with one {@code

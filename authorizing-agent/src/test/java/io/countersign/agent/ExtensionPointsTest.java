@@ -32,7 +32,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs an agents' node with a user's own card and policy, as docs/develop/java-client.md#your-own-cards-and-approval-policies describes. */
+/**
+ * Runs an approvers' node with a user's own card and policy, as
+ * docs/develop/java-client.md#your-own-cards-and-approval-policies describes.
+ */
 class ExtensionPointsTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
 

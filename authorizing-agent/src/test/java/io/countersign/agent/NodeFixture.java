@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** An agents' node with two cards and a real audit log. The test plays the coordinator. */
+/** An approvers' node with two cards and a real audit log. The test plays the coordinator. */
 final class NodeFixture {
   private static final char[] PIN = "012345".toCharArray();
   private static final RandomGenerator RANDOM = new SecureRandom();

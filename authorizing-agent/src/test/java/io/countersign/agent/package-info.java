@@ -1,4 +1,4 @@
-/** Tests of the agents' node. */
+/** Tests of the approvers' node. */
 @NullMarked
 package io.countersign.agent;
 

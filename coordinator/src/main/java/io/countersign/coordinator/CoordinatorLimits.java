@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param partialDeadline a signer that has not given its partial signature or proof by then is
  *     unresponsive
  * @param hopDeadline a signer that has not given its hop by then is unresponsive
- * @param probeInterval how often devices and agents' nodes are probed
+ * @param probeInterval how often devices and approvers' nodes are probed
  * @param reachableFor a party that answered within this time is reachable
  * @param askAgainMin first pause before an agent is asked again
  * @param askAgainMax longest pause before an agent is asked again

@@ -17,7 +17,7 @@ import java.util.Map;
  * @param signedSeconds total time from acceptance to signature
  * @param attemptsWaiting approved requests that wait for an attempt slot
  * @param copiesWaiting requests whose documents wait to be sent to agents
- * @param nodes age of the latest information from each device and agents' node
+ * @param nodes age of the latest information from each device and approvers' node
  * @param certificates TLS certificate expiry by party, in seconds since 1970
  * @param cards card expiry by agent, in seconds since 1970
  * @param sources the heartbeat sources, as each reachable device last reported them

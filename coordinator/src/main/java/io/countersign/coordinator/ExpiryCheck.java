@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /** The part of {@link Admission} that concerns the end dates of cards and certificates. */
 final class ExpiryCheck {
-  private static final String NEXT_STEP = ": run 'countersign admin renew --all', then ask again";
+  private static final String NEXT_STEP = ": run 'countersign ring renew --all', then ask again";
 
   private ExpiryCheck() {}
 

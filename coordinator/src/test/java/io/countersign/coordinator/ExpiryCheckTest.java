@@ -30,7 +30,7 @@ class ExpiryCheckTest {
   void namesTheNextStepWhenCardsHaveExpired() {
     assertThatThrownBy(() -> admit(document(YEARS_LATER), DOCUMENT, YEARS_LATER))
         .hasMessageStartingWith("request:cards-expired")
-        .hasMessageContaining("countersign admin renew --all");
+        .hasMessageContaining("countersign ring renew --all");
   }
 
   @Test
@@ -39,7 +39,7 @@ class ExpiryCheckTest {
 
     assertThatThrownBy(() -> admit(document(now), DOCUMENT, now))
         .hasMessageStartingWith("request:certificate-expired")
-        .hasMessageContaining("countersign admin renew --all");
+        .hasMessageContaining("countersign ring renew --all");
   }
 
   @Test

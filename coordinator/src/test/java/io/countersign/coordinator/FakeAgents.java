@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A fake agents' node whose agents approve by default. */
+/** A fake approvers' node whose agents approve by default. */
 public final class FakeAgents {
   private final TestRing ring;
   private final String node;

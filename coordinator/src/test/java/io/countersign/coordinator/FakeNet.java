@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory network of fake devices and agents' nodes that uses real envelopes and can be cut.
- * Each party has its own thread.
+ * An in-memory network of fake devices and approvers' nodes that uses real envelopes and can be
+ * cut. Each party has its own thread.
  */
 public final class FakeNet implements Outbox, AutoCloseable {
   final Parties<FakeDevice> devices = new Parties<>();

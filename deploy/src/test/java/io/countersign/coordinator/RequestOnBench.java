@@ -93,7 +93,7 @@ public final class RequestOnBench {
     devices.put(state.device(), new Health.Device(reachable, false, since, since, state));
   }
 
-  /** Sets the probe result of an agents' node. */
+  /** Sets the probe result of an approvers' node. */
   public void probed(AgentProtocol.AgentState state, Instant since) {
     nodes.put(state.node(), new Health.Node(true, since, since, state));
   }

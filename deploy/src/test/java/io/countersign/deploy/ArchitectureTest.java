@@ -22,8 +22,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the dependency rules of {@code docs/develop/architecture.md} on the compiled classes of all
- * modules.
+ * Checks the dependency rules of {@code docs/develop/architecture.md} on the compiled classes of
+ * all modules.
  */
 class ArchitectureTest {
   private static final String PROTOCOL = "io.countersign.protocol..";

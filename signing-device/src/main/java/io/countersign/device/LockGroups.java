@@ -66,7 +66,7 @@ final class LockGroups {
         .obstacle()
         .map(why -> "the lock cannot follow the record: " + why)
         .orElse(
-            "the lock is for earlier cards, of which %d are in force and %d needed: run 'countersign unlock %s'"
+            "the lock is for earlier cards, of which %d are in force and %d needed: run 'countersign key unlock %s'"
                 .formatted(left, present.need(), key));
   }
 }

@@ -439,7 +439,8 @@ final class ShareLock implements AutoCloseable {
     return new RefusalException(
         Code.NOT_READY,
         check,
-        "key %s is locked at %s: run 'countersign unlock %s'".formatted(key, setup.device(), key));
+        "key %s is locked at %s: run 'countersign key unlock %s'"
+            .formatted(key, setup.device(), key));
   }
 
   private static LogEntry entry(String kind, UnlockGroup group) {

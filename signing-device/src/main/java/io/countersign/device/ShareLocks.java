@@ -155,7 +155,7 @@ final class ShareLocks {
         .filter(lock -> lock.isLost(groups.keepers(key)))
         .map(
             lock ->
-                "its lock of key %s is lost, because too few of the lock's cards are in force: cancel any pending resharing, and run 'countersign admin replace-device %s --with NEW'"
+                "its lock of key %s is lost, because too few of the lock's cards are in force: cancel any pending resharing, and run 'countersign device replace %s --with NEW'"
                     .formatted(key, setup.device()));
   }
 

@@ -103,7 +103,7 @@ class LockedReshareTest {
     assertThatThrownBy(() -> device.store(SWA, commit.shared(), resharing.rows(commit.shared(), 1)))
         .hasMessageContaining("is lost");
     assertThat(device.locks.has(SWA, commit.shared())).isFalse();
-    assertThat(device.state().problem()).contains("admin replace-device " + Bench.device(1));
+    assertThat(device.state().problem()).contains("device replace " + Bench.device(1));
   }
 
   @Test

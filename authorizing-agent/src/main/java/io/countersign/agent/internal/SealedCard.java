@@ -158,7 +158,7 @@ record SealedCard(
           "wrong PIN for card "
               + file
               + " (or the file was altered). If the PIN is lost, make a new card and have it"
-              + " enrolled with 'countersign admin replace-card'",
+              + " enrolled with 'countersign member replace-card'",
           e);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw CardFile.damaged(file, e);

@@ -27,7 +27,7 @@ final class TokenFailure {
   private static String explain(Cryptoki.Token token, String code) {
     if (token.isLocked() || code.contains("CKR_PIN_LOCKED")) {
       return "is locked after too many wrong PINs: have its security officer unblock it, or enrol"
-          + " a new card with 'countersign admin replace-card'";
+          + " a new card with 'countersign member replace-card'";
     }
     if (code.contains("CKR_PIN_INCORRECT")) {
       return "refused a wrong PIN. "

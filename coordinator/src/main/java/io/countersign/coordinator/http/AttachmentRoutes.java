@@ -113,7 +113,7 @@ final class AttachmentRoutes {
     if (!named && !RequesterRights.hasKey(ring.policy(), requester, RingRecord.SWA)) {
       throw refused(
           "request:rights",
-          "the requester %s may not propose records: ask for the right with 'countersign admin rights'"
+          "the requester %s may not propose records: ask for the right with 'countersign member rights'"
               .formatted(requester));
     }
   }

@@ -174,7 +174,7 @@ final class CaRoutes {
       HttpRequest request, String requester, Ring.KeySet key) {
     if (!RequesterRights.hasKey(ring.policy(), requester, key.name())) {
       String why =
-          "the requester %s may not use key %s: ask for the right with 'countersign admin rights'"
+          "the requester %s may not use key %s: ask for the right with 'countersign member rights'"
               .formatted(requester, key.name());
       throw Problem.refused(new EvidenceException("request:rights", why), Optional.empty());
     }

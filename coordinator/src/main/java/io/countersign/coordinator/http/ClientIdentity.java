@@ -48,7 +48,7 @@ final class ClientIdentity {
   }
 
   /**
-   * Returns the name of an agents' node that serves somebody's key in its web console.
+   * Returns the name of an approvers' node that serves somebody's key in its web console.
    *
    * @throws Problem {@code not-a-console} for any other party
    */
@@ -56,10 +56,10 @@ final class ClientIdentity {
     String name = party(request, ring).name();
     if (ring.servedAt(name).isEmpty()) {
       throw Problem.notAConsole(
-          "the overview is for an agents' node whose web console serves an approver, and the record"
+          "the overview is for an approvers' node whose web console serves an approver, and the record"
               + " lists none at "
               + name
-              + ": enrol one with 'countersign agent invite'");
+              + ": enrol one with 'countersign member account invite'");
     }
     return name;
   }

@@ -57,13 +57,13 @@ final class CountMetrics {
     all.add(
         ages(
             "countersign_node_last_answer_seconds",
-            "Seconds since a device or agents' node last answered.",
+            "Seconds since a device or approvers' node last answered.",
             view,
             CountsView.NodeAges::answer));
     all.add(
         ages(
             "countersign_node_log_head_seconds",
-            "Seconds since a device or agents' node last sent a log checkpoint.",
+            "Seconds since a device or approvers' node last sent a log checkpoint.",
             view,
             CountsView.NodeAges::logHead));
     all.add(

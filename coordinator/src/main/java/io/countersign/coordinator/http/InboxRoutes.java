@@ -279,7 +279,7 @@ final class InboxRoutes {
     return isDelegated(caller, view)
         ? new EvidenceException(
             "call:expired",
-            "the card of %s has expired and counts only for a renewal: run 'countersign admin renew --all'"
+            "the card of %s has expired and counts only for a renewal: run 'countersign ring renew --all'"
                 .formatted(caller.card()))
         : new EvidenceException(
             "delegation:none",

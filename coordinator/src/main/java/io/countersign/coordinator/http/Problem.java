@@ -176,7 +176,7 @@ final class Problem extends RuntimeException {
         "refused",
         why.check(),
         "call:card: this card is not registered in the ring: ask an administrator for 'countersign"
-            + " admin add-agent' or 'replace-card'",
+            + " member add' or 'replace-card'",
         null,
         List.of());
   }

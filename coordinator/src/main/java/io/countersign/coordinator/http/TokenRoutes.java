@@ -89,7 +89,7 @@ final class TokenRoutes {
       throw Problem.badToken("this coordinator accepts no tokens: set coordinator.tokens = on");
     }
     if (!token.matches(FORM)) {
-      throw Problem.badToken("it is not of the form that 'countersign token create' gives");
+      throw Problem.badToken("it is not of the form that 'countersign member token create' gives");
     }
     Octets hash = Octets.of(token.getBytes(StandardCharsets.US_ASCII)).sha256();
     return ask(new TokenQuestion.Shown(hash)).thenApply(found -> requester(request, found));

@@ -62,7 +62,7 @@ final class ApiFixture {
 
   /**
    * @param document the document to sign
-   * @param persons agents' nodes whose approvers decide manually
+   * @param persons approvers' nodes whose approvers decide manually
    */
   ApiFixture(TestRing made, byte[] document, Path folder, String... persons) throws Exception {
     this(made, document, folder, message -> {}, persons);
@@ -211,7 +211,7 @@ final class ApiFixture {
     return call(terminal, name, serial, people.signer(name), target, evidence);
   }
 
-  /** Shows each message to a device or agents' node. */
+  /** Shows each message to a device or approvers' node. */
   void watch(Consumer<WireMessage> watcher) {
     net.watch(watcher);
   }

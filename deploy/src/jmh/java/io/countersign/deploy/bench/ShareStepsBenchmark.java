@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The steps of {@code countersign bench primitives} as JMH benchmarks, for use with JMH's
+ * The steps of {@code countersign lab bench primitives} as JMH benchmarks, for use with JMH's
  * profilers. Reported ratios come from that command, which interleaves the steps.
  */
 @State(Scope.Thread)

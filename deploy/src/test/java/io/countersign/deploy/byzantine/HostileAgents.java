@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The agents' nodes for one request, in which some agents cheat. */
+/** The approvers' nodes for one request, in which some agents cheat. */
 final class HostileAgents {
   /** The ways in which an agent misbehaves. */
   enum Way {

@@ -163,7 +163,7 @@ final class Stage {
         mode + number, name -> Opening.voted(this, request(mode, number)));
   }
 
-  /** Returns the replies of an agents' node that approves. */
+  /** Returns the replies of an approvers' node that approves. */
   List<AgentProtocol> honest(SignedRequest request, AgentProtocol.AskApproval ask) {
     return List.of(
         new AgentProtocol.Approved(

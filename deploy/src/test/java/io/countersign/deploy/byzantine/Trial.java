@@ -59,7 +59,7 @@ class Trial {
    *
    * @param opening the state from which the request continues
    * @param liars the lying devices by name
-   * @param agents supplies the replies of the agents' nodes
+   * @param agents supplies the replies of the approvers' nodes
    */
   Trial(
       Stage stage,

@@ -131,7 +131,7 @@ class PeopleRingFileTest {
           administrator {        | # {                       | administrator is missing
           3 hours                | 30 days                   | valid-for must be
           machines = [           | # [                       | machine ci has no rules
-          name = ci, rules       | name = cd, rules          | neither an agents' node nor a card
+          name = ci, rules       | name = cd, rules          | neither an approvers' node nor a card
           ci, rules              | ci, approve-everything = true, rules | either rules or
           [ pipeline ]           | [ robot ]                 | unknown requester 'robot'
           person = ada           | person = zoe              | who is not an approver

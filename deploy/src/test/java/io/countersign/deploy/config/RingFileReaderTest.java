@@ -155,7 +155,9 @@ class RingFileReaderTest {
         one.replace("name = swa, ", "name = swa, agents = [ quay, dock, mole, stranger ],");
     assertThat(problems(all))
         .anyMatch(
-            p -> p.contains("key swa: agents: 'stranger' is neither an agent nor an agents' node"));
+            p ->
+                p.contains(
+                    "key swa: agents: 'stranger' is neither an agent nor an approvers' node"));
   }
 
   @Test

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Fuzzes what agents' nodes take from cards and browsers, and the files of cards. */
+/** Fuzzes what approvers' nodes take from cards and browsers, and the files of cards. */
 public final class KeyStores {
   public static final String NODE = "agents-1";
 

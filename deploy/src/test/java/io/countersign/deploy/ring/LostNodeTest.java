@@ -58,12 +58,12 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Loses each node of a ring (five devices, their agents' nodes, one coordinator) at each message of
- * a request, in both modes, permanently or briefly. Checks that the request is still signed and
+ * Loses each node of a ring (five devices, their approvers' nodes, one coordinator) at each message
+ * of a request, in both modes, permanently or briefly. Checks that the request is still signed and
  * that no device gives two different answers for one attempt.
  *
- * <p>Tries every point for one device, one agents' node and the coordinator, and a sample for the
- * rest; {@code -Dcountersign.full=true} tries them all.
+ * <p>Tries every point for one device, one approvers' node and the coordinator, and a sample for
+ * the rest; {@code -Dcountersign.full=true} tries them all.
  */
 class LostNodeTest {
   private static final boolean FULL = Boolean.getBoolean("countersign.full");
@@ -222,7 +222,7 @@ class LostNodeTest {
       ring.stop();
     }
     ring.requireSingleMindedLogs();
-    // Any three devices may sign, so each device and agents' node is lost at as many points as a
+    // Any three devices may sign, so each device and approvers' node is lost at as many points as a
     // signer has. If the coordinator learns late which nodes are up, it asks more agents, and some
     // twice.
     int ofSigner =
@@ -263,7 +263,7 @@ class LostNodeTest {
   }
 
   /**
-   * Returns the agents' nodes of the next two devices. Starting them late forces the ring to use
+   * Returns the approvers' nodes of the next two devices. Starting them late forces the ring to use
    * the given node's device and agents.
    */
   private static Set<String> late(String node) {

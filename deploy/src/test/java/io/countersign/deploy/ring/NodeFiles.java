@@ -35,8 +35,8 @@ import java.util.List;
 
 /**
  * The files of a ring's nodes: cards, written once, and a directory of fresh logs for each test
- * case. Devices and agents' nodes start from them as in production, except that devices get their
- * shares from the dealer.
+ * case. Devices and approvers' nodes start from them as in production, except that devices get
+ * their shares from the dealer.
  */
 final class NodeFiles {
   private static final String PIN = "012345";
@@ -124,7 +124,7 @@ final class NodeFiles {
                     next -> {})));
   }
 
-  /** Returns an agents' node that opens its cards and log when the actor starts. */
+  /** Returns an approvers' node that opens its cards and log when the actor starts. */
   Behavior<SealedEnvelope> agents(String name, Path logs, Outbox outbox) {
     return Behaviors.setup(
         context -> {

@@ -86,8 +86,8 @@ final class RingOfActors {
    *
    * @param requests the requests that the coordinator resumes
    * @param loss the node to lose, if any
-   * @param late agents' nodes that start only at the loss, so that the other devices are chosen to
-   *     sign
+   * @param late approvers' nodes that start only at the loss, so that the other devices are chosen
+   *     to sign
    */
   record Plan(
       NodeFiles files,

@@ -56,7 +56,7 @@ public sealed interface CeremonyMessage {
    * @param agreement SubjectPublicKeyInfo of the P-256 agreement key, DER in hex
    * @param tls TLS certificate, DER in hex
    * @param software SHA-256 of the software that it runs, hex
-   * @param cards an agents' node's cards, in the plan's order; otherwise empty
+   * @param cards an approvers' node's cards, in the plan's order; otherwise empty
    * @param ceremonyKey a device's single-use agreement key, SubjectPublicKeyInfo DER in hex;
    *     otherwise empty. Shares are encrypted to it and it is destroyed once they are stored, so
    *     long-term keys cannot decrypt a transcript

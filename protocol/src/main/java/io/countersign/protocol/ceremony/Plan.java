@@ -87,7 +87,7 @@ public record Plan(
    * devices.
    *
    * @param device the device at which they are registered
-   * @param node the agents' node that hosts their card; empty for a person
+   * @param node the approvers' node that hosts their card; empty for a person
    * @param keys the names of the only keys that they may approve for
    */
   public record Agent(String name, String device, String node, List<String> keys) {
@@ -399,7 +399,7 @@ public record Plan(
     return agents.stream().filter(agent -> names.add(agent.name())).toList();
   }
 
-  /** The agents whose cards one agents' node hosts. */
+  /** The agents whose cards one approvers' node hosts. */
   public List<Agent> agentsAt(String node) {
     return agents.stream().filter(agent -> agent.node().equals(node)).toList();
   }

@@ -67,7 +67,7 @@ final class PlanAccessCheck {
     LimitTerms.problems(policy, purposes).forEach(problems);
     require(
         !LimitTerms.namesPrincipals(policy),
-        "a new ring cannot have a upn: rule: add it afterwards, with 'countersign admin limits'");
+        "a new ring cannot have a upn: rule: add it afterwards, with 'countersign key limits'");
     policy.people().forEach(this::person);
     policy.classes().forEach(this::localClass);
     keys.forEach(this::usable);

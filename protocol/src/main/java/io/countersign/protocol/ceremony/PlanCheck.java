@@ -91,7 +91,7 @@ final class PlanCheck {
       name("party", seat.name());
       require(
           roles.get(seat.name()) != Role.SERVICE,
-          seat.name() + " is a service, which joins later with 'countersign admin add-node'");
+          seat.name() + " is a service, which joins later with 'countersign node add'");
       require(
           !RESERVED.contains(seat.name()),
           "no party can have the name " + Name.printable(seat.name()));
@@ -160,12 +160,12 @@ final class PlanCheck {
       if (isPerson) {
         require(
             agent.node().isEmpty(),
-            agent.name() + " is a person, and also has a card on an agents' node");
+            agent.name() + " is a person, and also has a card on an approvers' node");
         continue;
       }
       require(
           roles.get(agent.node()) == Role.AGENTS,
-          "agent %s has their card at '%s', which is not an agents' node"
+          "agent %s has their card at '%s', which is not an approvers' node"
               .formatted(agent.name(), Name.printable(agent.node())));
     }
   }

@@ -101,7 +101,7 @@ public record AccessPolicy(
   public record Person(String name, String title, String agentClass, String enrolment) {}
 
   /**
-   * An approver whose card is on an agents' node, and who approves only what one of its rules
+   * An approver whose card is on an approvers' node, and who approves only what one of its rules
    * allows.
    *
    * @param enrolment compact JWS of its {@link Enrolment}; empty if a ceremony created the card

@@ -96,7 +96,7 @@ public record AgentCall(
               + agent.name()
               + " expired at "
               + Instant.ofEpochSecond(agent.notAfter())
-              + " and counts only for a renewal: ask for one with 'countersign admin renew --all'");
+              + " and counts only for a renewal: ask for one with 'countersign ring renew --all'");
     }
   }
 

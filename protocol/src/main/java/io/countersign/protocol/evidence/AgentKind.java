@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum AgentKind {
   /** A person, whose card was created on their own machine or token. */
   PERSON,
-  /** A card that was created on, or is hosted by, an agents' node. */
+  /** A card that was created on, or is hosted by, an approvers' node. */
   MACHINE;
 
   /** Returns {@code person} or {@code machine}. */

@@ -30,7 +30,8 @@ final class DelegationRules {
     for (Delegations.Service service : all.services()) {
       String node = Name.printable(service.node());
       require(
-          ring.hasRole(service.node(), Role.AGENTS), () -> "'" + node + "' is not an agents' node");
+          ring.hasRole(service.node(), Role.AGENTS),
+          () -> "'" + node + "' is not an approvers' node");
       require(
           ProposalRules.isAddress(service.address()),
           () -> "the held-key service of " + node + " needs an address HOST:PORT");
@@ -113,7 +114,7 @@ final class DelegationRules {
                 + "' is not a person, and so cannot use a web console");
     require(
         ring.hasRole(served.node(), Role.AGENTS),
-        () -> "'" + Name.printable(served.node()) + "' is not an agents' node");
+        () -> "'" + Name.printable(served.node()) + "' is not an approvers' node");
   }
 
   /** A node can have kept any key that it held or served, so no such key outlasts it. */

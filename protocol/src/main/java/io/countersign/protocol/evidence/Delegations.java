@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The part of an {@link AccessPolicy} that says which approvers' keys are held at agents' nodes or
- * served by them, and who may act for a role.
+ * The part of an {@link AccessPolicy} that says which approvers' keys are held at approvers' nodes
+ * or served by them, and who may act for a role.
  *
  * @param services the held-key services of the nodes
  * @param revoked ids of revoked delegation certificates, 64 hex digits each
@@ -38,7 +38,7 @@ public record Delegations(
   }
 
   /**
-   * A person or role whose key is stored, encrypted, at agents' nodes.
+   * A person or role whose key is stored, encrypted, at approvers' nodes.
    *
    * @param nodes the node of the enrolment, then each node that was given a copy
    */
@@ -61,15 +61,15 @@ public record Delegations(
   }
 
   /**
-   * The held-key service of an agents' node.
+   * The held-key service of an approvers' node.
    *
    * @param address {@code HOST:PORT}
    */
   public record Service(String node, String address) {}
 
   /**
-   * A person whose key is opened in a browser, by code that an agents' node serves. The node stores
-   * the key only wrapped, but could steal it by serving other code.
+   * A person whose key is opened in a browser, by code that an approvers' node serves. The node
+   * stores the key only wrapped, but could steal it by serving other code.
    */
   public record Served(String name, String node) {}
 

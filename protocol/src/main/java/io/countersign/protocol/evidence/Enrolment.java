@@ -18,9 +18,9 @@ import java.util.List;
  * @param chain the manufacturer's certificates, DER in hex, from that of the user key upwards; may
  *     be empty
  * @param created epoch seconds
- * @param heldAt the agents' node that holds the keys; empty if they are on the card itself
+ * @param heldAt the approvers' node that holds the keys; empty if they are on the card itself
  * @param service {@code HOST:PORT} of that node's held-key service, or empty
- * @param servedBy the agents' node whose web console serves the keys to a browser, or empty
+ * @param servedBy the approvers' node whose web console serves the keys to a browser, or empty
  */
 @ReadsUpTo(Enrolment.SERVED_VERSION)
 public record Enrolment(
@@ -116,13 +116,13 @@ public record Enrolment(
     this(v, name, userKey, agreementKey, chain, created, "", "", "");
   }
 
-  /** Returns a copy for keys that are held at an agents' node. */
+  /** Returns a copy for keys that are held at an approvers' node. */
   public Enrolment held(String node, String address) {
     return new Enrolment(
         HELD_VERSION, name, userKey, agreementKey, chain, created, node, address, "");
   }
 
-  /** Returns a copy for keys that an agents' node serves to a browser. */
+  /** Returns a copy for keys that an approvers' node serves to a browser. */
   public Enrolment served(String node) {
     return new Enrolment(SERVED_VERSION, name, userKey, agreementKey, chain, created, "", "", node);
   }

@@ -33,10 +33,10 @@ public final class KeyRevision {
     KeyRecord last = key.record();
     require(
         !last.unwraps() && !purposes.contains(Purposes.UNWRAP),
-        "no key gains or loses the purpose unwrap: make a new key with 'countersign admin add-key'");
+        "no key gains or loses the purpose unwrap: make a new key with 'countersign key add'");
     require(
         !last.purposes().contains(Purposes.LICENCE) && !purposes.contains(Purposes.LICENCE),
-        "no key gains or loses the purpose licence: make a new key with 'countersign admin add-key'");
+        "no key gains or loses the purpose licence: make a new key with 'countersign key add'");
     return new KeyRevision(
         key,
         new KeyRecord(

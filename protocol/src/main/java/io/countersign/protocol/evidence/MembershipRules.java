@@ -53,7 +53,7 @@ final class MembershipRules {
         sameKeys || !last.role().equals(Role.DEVICE.label()),
         "it gives the device "
             + name
-            + " another identity or agreement key; a replacement needs a new name: use 'countersign admin replace-device'");
+            + " another identity or agreement key; a replacement needs a new name: use 'countersign device replace'");
     require(
         !next.revoked() || (sameKeys && next.address().equals(last.address())),
         name + " is revoked and gets no other key or address");

@@ -249,7 +249,7 @@ final class ProposalRules {
     List<String> served = Roster.of(next).servedAt(holder);
     return served.isEmpty()
         ? ": spread the cards over more people or nodes"
-        : ", because its web console could steal the keys of %s: name fewer devices, or invite the person at another node with 'countersign agent invite --node'"
+        : ", because its web console could steal the keys of %s: name fewer devices, or invite the person at another node with 'countersign member account invite --node'"
             .formatted(String.join(", ", served));
   }
 }

@@ -479,7 +479,7 @@ public final class Ring {
     return agentsOf(device).stream().filter(agent -> agent.keys().contains(key)).toList();
   }
 
-  /** Returns the agents whose cards an agents' node hosts. */
+  /** Returns the agents whose cards an approvers' node hosts. */
   public List<Agent> agentsAt(String node) {
     return view.agents.values().stream().filter(a -> a.node().equals(node)).toList();
   }

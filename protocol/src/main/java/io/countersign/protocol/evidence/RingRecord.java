@@ -92,7 +92,7 @@ public record RingRecord(
    * An authorizing agent (approver).
    *
    * @param device the device at which the agent is registered
-   * @param node the agents' node that hosts their card
+   * @param node the approvers' node that hosts their card
    * @param userKey SubjectPublicKeyInfo of the card's RSA user key, DER in hex
    * @param notAfter expiry of the card's certificate, in epoch seconds
    * @param keys names of the only keys for which they may approve

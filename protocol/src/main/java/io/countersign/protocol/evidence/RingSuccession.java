@@ -188,7 +188,7 @@ final class RingSuccession {
                 left,
                 need,
                 hasExpiredCards(next)
-                    ? "; cards have expired: run 'countersign admin renew --all' first"
+                    ? "; cards have expired: run 'countersign ring renew --all' first"
                     : ""));
   }
 

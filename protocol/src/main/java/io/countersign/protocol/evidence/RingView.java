@@ -471,7 +471,7 @@ final class RingView {
                 + agent.name()
                 + " has their card at '"
                 + Name.printable(agent.node())
-                + "', which is not an agents' node");
+                + "', which is not an approvers' node");
     if (twin != null && !twin.name().equals(agent.name())) {
       throw new EvidenceException(
           "ring-record", twin.name() + " and " + agent.name() + " have the same card");

@@ -78,7 +78,7 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
     if (!RequesterRights.allow(ring.policy(), request)) {
       throw new EvidenceException(
           "request:rights",
-          "the requester %s may not use key %s: ask for the right with 'countersign admin rights'"
+          "the requester %s may not use key %s: ask for the right with 'countersign member rights'"
               .formatted(request.requester(), request.key()));
     }
   }

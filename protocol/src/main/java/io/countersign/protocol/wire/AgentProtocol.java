@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages between a coordinator and an agents' node, which hosts approvers' cards. Requests are
+ * Messages between a coordinator and an approvers' node, which hosts approvers' cards. Requests are
  * idempotent.
  */
 public sealed interface AgentProtocol extends WireMessage {
@@ -138,7 +138,7 @@ public sealed interface AgentProtocol extends WireMessage {
   }
 
   /**
-   * The status of an agents' node.
+   * The status of an approvers' node.
    *
    * @param agents {@code name policy} for each unlocked card, and {@code name ask} for each agent
    *     who decides in person, for whom the node never answers

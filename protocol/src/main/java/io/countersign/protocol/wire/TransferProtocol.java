@@ -4,7 +4,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 
 /**
  * Messages with which a coordinator sends content that does not fit into one envelope to a device
- * or an agents' node. It sends one {@link ContentPiece} at a time and waits for {@link
+ * or an approvers' node. It sends one {@link ContentPiece} at a time and waits for {@link
  * ContentReceived}, so other messages queue behind one piece at most. Then it sends each message
  * that carries the content as {@link Detached}. Only nodes that read records of version 3 get them.
  *

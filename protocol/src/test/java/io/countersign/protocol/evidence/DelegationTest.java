@@ -367,7 +367,7 @@ class DelegationTest extends PeopleRingFixture {
 
   @Test
   void aServedKeyIsListedUntilItsCardIsReplaced() {
-    refused("not an agents' node", acts.addServed(change(), "di", DEVICE, DEVICES));
+    refused("not an approvers' node", acts.addServed(change(), "di", DEVICE, DEVICES));
     take(acts.addServed(change(), "di", "agents-3", DEVICES));
     refused(
         "disagree",
@@ -409,7 +409,7 @@ class DelegationTest extends PeopleRingFixture {
                 new Delegations(all.held(), List.of(), all.services(), List.of(), all.served())));
     refused(
         "disagree", delegations(all -> all.with(new Delegations.Held("ada", List.of("agents-1")))));
-    refused("not an agents' node", copy("desk", "agents-1", DEVICE));
+    refused("not an approvers' node", copy("desk", "agents-1", DEVICE));
     refused(
         "cannot control", policy(p -> p.with(new AccessPolicy.Requester(REQUESTER, "desk", BOTH))));
     take(change().revoke("ada"));

@@ -52,7 +52,7 @@ class SigningRuleTest {
   void onlyADocumentKeyWithoutRestrictionSignsADigest(long size) {
     assertThat(byDigest(ANYTHING, "document", size)).isEmpty();
     assertThat(byDigest(RESTRICTED, "document", size).orElseThrow().detail())
-        .contains("'countersign admin purposes main document'");
+        .contains("'countersign key purposes main document'");
     assertThat(byDigest(key(true, "x509"), "x509", size).map(Violation::reason))
         .contains(Reason.DIGEST);
     assertThat(byDigest(key(true, "document", "x509"), "x509", size).map(Violation::reason))
@@ -65,7 +65,7 @@ class SigningRuleTest {
     SignedRequest large = request("document", new byte[Wire.MAX_CONTENT + 1]);
 
     assertThat(SigningRule.check(RESTRICTED, large, null).orElseThrow().detail())
-        .contains("at most 1 MiB", "'countersign admin purposes main document'");
+        .contains("at most 1 MiB", "'countersign key purposes main document'");
   }
 
   @Test

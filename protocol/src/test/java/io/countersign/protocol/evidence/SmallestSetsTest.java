@@ -19,7 +19,7 @@ class SmallestSetsTest extends PeopleRingFixture {
   @Test
   void peopleAndNodesAreCountedApartAndTogether() {
     assertThat(SmallestSets.of(ring, "main").text())
-        .isEqualTo("2 agents' nodes (agents-1, agents-2) could sign alone");
+        .isEqualTo("2 approvers' nodes (agents-1, agents-2) could sign alone");
     handOver();
     assertThat(SmallestSets.of(ring, "main").text())
         .isEqualTo("2 people (ada, bo) could sign alone; no set of nodes could");

@@ -18,8 +18,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests authentication between a device and a satellite. Two agents' nodes of the test ring act as
- * satellites.
+ * Tests authentication between a device and a satellite. Two approvers' nodes of the test ring act
+ * as satellites.
  */
 class SatelliteTest {
   private static final TestRing RING = TestRing.of(2, 3);

@@ -48,7 +48,7 @@ public record TestDelegation(TestPeople people, Ring ring) {
         });
   }
 
-  /** Adds a role whose key is held at the first agents' node. */
+  /** Adds a role whose key is held at the first approvers' node. */
   public RingChange addRole(
       RingChange change, String name, List<String> devices, String... holders) {
     return addHeld(change, name, ring.parties(Role.AGENTS).get(0).name(), devices)

@@ -252,7 +252,7 @@ public final class TestRing {
     return ring.genesis();
   }
 
-  /** The identity key of a device, agents' node, coordinator or requester. */
+  /** The identity key of a device, approvers' node, coordinator or requester. */
   public IdentitySigner identity(String party) {
     IdentitySigner signer = identities.get(party);
     if (signer == null) {
@@ -261,7 +261,7 @@ public final class TestRing {
     return signer;
   }
 
-  /** The agreement key of a device, agents' node, coordinator or requester. */
+  /** The agreement key of a device, approvers' node, coordinator or requester. */
   public AgreementKey agreement(String party) {
     AgreementKey key = agreements.get(party);
     if (key == null) {

@@ -26,7 +26,7 @@ public record SeatSetup(
    * @param agreement SubjectPublicKeyInfo of the party's agreement key, DER
    * @param tls its TLS certificate, DER
    * @param software SHA-256 of the software that this process runs
-   * @param cards the cards of an agents' node, in the plan's order; otherwise empty
+   * @param cards the cards of an approvers' node, in the plan's order; otherwise empty
    * @param secrets present for a device only
    * @param made as in {@link CeremonyMessage.Hello}
    * @throws IllegalArgumentException if the plan has no such party

@@ -79,7 +79,7 @@ public final class ConsoleFolder {
     if (files.has(Name.require("agent", name) + ACCOUNT) && !isMarked(name)) {
       throw new EvidenceException(
           "console:conflict",
-          "%s already has an account on this node: to start again, first run 'countersign agent erase %s'"
+          "%s already has an account on this node: to start again, first run 'countersign member account erase %s'"
               .formatted(name, name));
     }
     eraseInvitations(one -> one.name().equals(name));
@@ -104,7 +104,7 @@ public final class ConsoleFolder {
                 () ->
                     new EvidenceException(
                         "console:consent",
-                        "%s has not enrolled on this node: they must first open the link from 'countersign agent invite'"
+                        "%s has not enrolled on this node: they must first open the link from 'countersign member account invite'"
                             .formatted(name)));
     if (!account.consented()) {
       files.write(

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * The key store of an agents' node, without a listener (W1): the web server relays sealed calls to
- * it. Thread-safe; a call blocks for the disk.
+ * The key store of an approvers' node, without a listener (W1): the web server relays sealed calls
+ * to it. Thread-safe; a call blocks for the disk.
  */
 public final class KeyStoreService {
   /** The maximum length of a call's body. */

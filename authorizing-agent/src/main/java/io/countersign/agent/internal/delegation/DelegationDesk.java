@@ -339,7 +339,9 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
     require(
         !holders.isEmpty(),
         "delegation:holder",
-        "the role " + call.role() + " has no holders: name some with 'countersign admin add-role'");
+        "the role "
+            + call.role()
+            + " has no holders: name some with 'countersign member add-role'");
     return withKey(
         copy,
         Name.require("holder", call.holder()),

@@ -1,5 +1,5 @@
 /**
- * Substitution certificates and role keys at an agents' node.
+ * Substitution certificates and role keys at an approvers' node.
  *
  * <ul>
  *   <li>{@link DelegationDesk} serves the calls of {@link DeskCalls}, which {@link DeskClient}

@@ -74,7 +74,7 @@ final class HeldKeyRules {
     throw new EvidenceException(
         "held:unlock",
         ("unlocking needs the quorum of a device that %s serves, without %s (%s). Collect more"
-                + " consents, or replace the card with 'countersign admin replace-card'")
+                + " consents, or replace the card with 'countersign member replace-card'")
             .formatted(locked.name(), locked.name(), String.join(", ", wanted)));
   }
 

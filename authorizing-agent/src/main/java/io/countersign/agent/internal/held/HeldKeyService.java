@@ -23,8 +23,8 @@ import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
 /**
- * The held-key service of an agents' node, without its transport. It serves one call at a time, and
- * blocks for the disk. A use is logged, computed, wrapped again, synced and erased before it is
+ * The held-key service of an approvers' node, without its transport. It serves one call at a time,
+ * and blocks for the disk. A use is logged, computed, wrapped again, synced and erased before it is
  * answered. After a failed write to the audit log it opens no key until the node restarts.
  */
 public final class HeldKeyService {

@@ -1,5 +1,6 @@
 /**
- * Keys that an agents' node holds for people (P1 to P7). See "Held keys" in docs/cryptography.md.
+ * Keys that an approvers' node holds for people (P1 to P7). See "Held keys" in
+ * docs/cryptography.md.
  *
  * <ul>
  *   <li>The card: {@code SmallCard} is its state, and {@code HeldCard} a session with it.

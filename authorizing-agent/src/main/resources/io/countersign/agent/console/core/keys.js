@@ -117,7 +117,7 @@ export async function openKeys(bundle, name, passPhrase) {
 export const rewrap = async (bundle, name, passPhrase, newPassPhrase) =>
   wrap(await unwrap(bundle, name, passPhrase), name, newPassPhrase);
 
-/** @param {OpenCard} card @param {string} servedBy the agents' node @param {number} created epoch seconds */
+/** @param {OpenCard} card @param {string} servedBy the approvers' node @param {number} created epoch seconds */
 export const signEnrolment = (card, servedBy, created) => signJws(card, 'enrolment', {
   v: 3, name: card.name, userKey: hex(card.userKey), agreementKey: hex(card.agreementKey), chain: [], created, servedBy,
 });

@@ -84,7 +84,7 @@ const dropKeyPair = (session) => dialog({
 async function nextKeys(enrolment, discard) {
   const { name, userKey, agreementKey } = readJson('enrolment', parseJws(enrolment, 'enrolment', 32768).payload);
   return card('Your new keys',
-    notice('warn', "Waiting for the ring's record", 'Read these words to an administrator, who then runs ', h('code', {}, 'countersign admin replace-card'), '.'),
+    notice('warn', "Waiting for the ring's record", 'Read these words to an administrator, who then runs ', h('code', {}, 'countersign member replace-card'), '.'),
     await wordList({ name, userKey: fromHex(userKey), agreementKey: fromHex(agreementKey) }),
     h('div', {}, discard));
 }

@@ -192,7 +192,7 @@ public final class CustodyDriver {
     }
     if (order.result().isPresent() && record.isHeld(turn)) {
       String note =
-          "a device refused the commit; if it was restored, run 'countersign restore confirm'";
+          "a device refused the commit; if it was restored, run 'countersign backup restore confirm'";
       return Optional.of(OrderViews.Stage.waiting(true, note));
     }
     if (givesWay(order)) {

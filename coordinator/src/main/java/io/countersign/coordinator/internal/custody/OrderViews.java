@@ -33,7 +33,7 @@ final class OrderViews {
   }
 
   static String unlock(String key) {
-    return "run 'countersign unlock " + key + "'";
+    return "run 'countersign key unlock " + key + "'";
   }
 
   static String cause(ReshareOrder order) {

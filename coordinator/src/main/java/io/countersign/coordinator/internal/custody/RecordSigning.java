@@ -308,7 +308,7 @@ final class RecordSigning {
               .map(device -> new CustodyView.Wait(device, "no-share", "its lock is lost"))
               .toList(),
           true,
-          "only %s may sign record %d, until one is revoked: if every key can spare %s, run 'countersign admin revoke %s'"
+          "only %s may sign record %d, until one is revoked: if every key can spare %s, run 'countersign member revoke %s'"
               .formatted(String.join(", ", signers), current.sequence, lost.get(0), lost.get(0)));
     }
     boolean locked = turn.ring().policy().custody().isLocked(RingRecord.SWA);

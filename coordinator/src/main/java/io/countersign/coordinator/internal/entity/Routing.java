@@ -6,7 +6,7 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.WireMessage;
 import java.util.Optional;
 
-/** Finds the request that a reply from a device or agents' node belongs to. */
+/** Finds the request that a reply from a device or approvers' node belongs to. */
 final class Routing {
   private Routing() {}
 

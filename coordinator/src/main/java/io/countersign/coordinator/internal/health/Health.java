@@ -41,7 +41,7 @@ public record Health(
   }
 
   /**
-   * A device or agents' node that recently reported being halted because its audit log cannot be
+   * A device or approvers' node that recently reported being halted because its audit log cannot be
    * written (I7). It counts as unreachable.
    */
   public record Halted(Instant lastAnswer, String reason) {}
@@ -84,7 +84,7 @@ public record Health(
   }
 
   /**
-   * An agents' node that answered at least once.
+   * An approvers' node that answered at least once.
    *
    * @param policies reported approval policy by agent, such as {@code auto}
    */
@@ -118,7 +118,7 @@ public record Health(
     }
   }
 
-  /** Returns the reason, if the device or agents' node reports being halted. */
+  /** Returns the reason, if the device or approvers' node reports being halted. */
   public Optional<String> whyHalted(String party) {
     return Optional.ofNullable(halted.get(party)).map(Halted::reason);
   }
@@ -143,7 +143,7 @@ public record Health(
     return device(device).filter(d -> !d.reachable()).isPresent();
   }
 
-  /** Returns true if the agents' node was reachable and no longer is. */
+  /** Returns true if the approvers' node was reachable and no longer is. */
   public boolean nodeLost(String node) {
     return node(node).filter(n -> !n.reachable()).isPresent();
   }

@@ -74,7 +74,7 @@ public final class ProbeTracker {
     }
   }
 
-  /** Returns true if the device or agents' node is reachable and has replied recently. */
+  /** Returns true if the device or approvers' node is reachable and has replied recently. */
   public boolean isPresent(String party) {
     Health.Device device = devices.get(party);
     if (device != null) {

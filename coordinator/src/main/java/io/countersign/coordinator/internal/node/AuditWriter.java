@@ -33,8 +33,8 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
   static final Duration WITNESS_EVERY = Duration.ofMinutes(10);
 
   /**
-   * The same interval for devices and agents' nodes. They check their logs against these entries,
-   * so a rollback is detected only up to the last one.
+   * The same interval for devices and approvers' nodes. They check their logs against these
+   * entries, so a rollback is detected only up to the last one.
    */
   static final Duration WITNESS_SIGNER_EVERY = Duration.ofSeconds(1);
 

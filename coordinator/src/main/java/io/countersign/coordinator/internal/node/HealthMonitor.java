@@ -38,7 +38,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Probes every device and agents' node and publishes the results on the {@link HealthBoard}. A
+ * Probes every device and approvers' node and publishes the results on the {@link HealthBoard}. A
  * silent node counts as down, never as a culprit. It also relays the nodes' log heads, including
  * this coordinator's, at intervals.
  *
@@ -69,7 +69,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   /** This coordinator became active, so probe at once. */
   public record Serve() implements Message {}
 
-  /** A probe reply from a device or agents' node. */
+  /** A probe reply from a device or approvers' node. */
   public record Answered(String from, WireMessage state) implements Message {}
 
   /** A party sent some other message, so it is alive even if its probe replies are late. */

@@ -269,7 +269,7 @@ public final class ApprovalCollector {
         : new AgentProtocol.AskApproval(id, agent.name(), agent.device(), request, content);
   }
 
-  /** Processes a reply from an agents' node. */
+  /** Processes a reply from an approvers' node. */
   static void on(TransitionBuilder step, String node, AgentProtocol message) {
     if (message instanceof AgentProtocol.Approved approved) {
       onApproved(step, node, approved);

@@ -9,7 +9,7 @@ public sealed interface RequestEffect {
   /** Sends to a device by name. */
   record ToDevice(String device, DeviceProtocol message) implements RequestEffect {}
 
-  /** Sends to an agents' node by name. */
+  /** Sends to an approvers' node by name. */
   record ToAgents(String node, AgentProtocol message) implements RequestEffect {}
 
   /** Runs a job on another thread; the result returns as {@link RequestInput.Computed}. */

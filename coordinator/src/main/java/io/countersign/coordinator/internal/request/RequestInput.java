@@ -56,7 +56,7 @@ public sealed interface RequestInput {
   record FromDevice(String device, DeviceProtocol message) implements RequestInput {}
 
   /**
-   * A reply from an agents' node.
+   * A reply from an approvers' node.
    *
    * @param node the authenticated sender
    */

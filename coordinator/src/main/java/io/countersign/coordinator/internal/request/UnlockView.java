@@ -96,7 +96,7 @@ public final class UnlockView {
       hints.addAll(unfittingApprovals());
     }
     if (view.devices().stream().anyMatch(this::awaitsUnlockRequest)) {
-      hints.add("run 'countersign unlock " + stored.resolved().key().name() + "'");
+      hints.add("run 'countersign key unlock " + stored.resolved().key().name() + "'");
     }
     return hints;
   }

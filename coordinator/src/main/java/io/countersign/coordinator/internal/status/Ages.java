@@ -20,7 +20,7 @@ final class Ages {
   private Ages() {}
 
   /**
-   * Returns the ages for every unrevoked device and agents' node; {@code now} is monotonic time.
+   * Returns the ages for every unrevoked device and approvers' node; {@code now} is monotonic time.
    */
   static List<CountsView.NodeAges> of(Ring ring, HealthBoard board, Instant now) {
     return Stream.of(Role.DEVICE, Role.AGENTS)

@@ -101,7 +101,8 @@ class CustodyDriverTest {
     bench.tick(Duration.ZERO);
     bench.tick(Duration.ofHours(1));
     assertThat(bench.order().blocked()).isTrue();
-    assertThat(bench.order().text()).contains("device-1 (locked: run 'countersign unlock main')");
+    assertThat(bench.order().text())
+        .contains("device-1 (locked: run 'countersign key unlock main')");
 
     bench.holders.get("device-3").fault = Fault.NONE;
     bench.tick(Duration.ofMinutes(1));

@@ -342,7 +342,7 @@ class PeopleTest {
     approve("ada");
     approve("bo");
     assertThat(bench.view().missing())
-        .contains("locked: device-1, device-2, device-3", "run 'countersign unlock main'");
+        .contains("locked: device-1, device-2, device-3", "run 'countersign key unlock main'");
 
     report(LockState.ARMED, "01");
     play();

@@ -107,12 +107,12 @@ public final class RequestBench {
         new Health.Device(false, true, before.lastAnswer(), before.upSince(), before.state()));
   }
 
-  /** Makes an agents' node unreachable. */
+  /** Makes an approvers' node unreachable. */
   void agentsGone(String node) {
     nodeHealth.put(node, nodeHealth.get(node).at(false, now));
   }
 
-  /** Makes an agents' node reachable again from now. */
+  /** Makes an approvers' node reachable again from now. */
   void agentsBack(String node) {
     nodeHealth.put(node, new Health.Node(true, now, now, agents.get(node).state(2)));
   }

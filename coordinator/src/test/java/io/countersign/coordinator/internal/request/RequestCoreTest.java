@@ -252,7 +252,7 @@ class RequestCoreTest {
       assertThat(bench.asked()).doesNotContain("agent-1-1").contains("agent-1-2");
     }
 
-    /** Text from an agents' node ends up in the journal, in views and in logs. */
+    /** Text from an approvers' node ends up in the journal, in views and in logs. */
     @Test
     void line7KeepsAShortTextThatForgesNothing() {
       RequestBench bench = new RequestBench(Rings.SMALL);

@@ -57,7 +57,7 @@ final class ConsoleCheck {
     if (!missing.isEmpty()) {
       return Diagnosis.wrong(
           SUBJECT,
-          "has no key of %s, whom the record lists: run 'countersign agent invite' or 'countersign admin revoke'"
+          "has no key of %s, whom the record lists: run 'countersign member account invite' or 'countersign member revoke'"
               .formatted(String.join(", ", missing)));
     }
     List<String> waiting =
@@ -70,7 +70,7 @@ final class ConsoleCheck {
         : Diagnosis.of(
             SUBJECT,
             Verdict.NOTE,
-            "the enrolment of %s is unfinished: see 'countersign agent list'"
+            "the enrolment of %s is unfinished: see 'countersign member account list'"
                 .formatted(String.join(", ", waiting)));
   }
 }

@@ -62,7 +62,7 @@ final class CustodyCheck {
             String.join(", ", down),
             copied.isEmpty()
                 ? "no listed backup has their shares, so if their directories are lost, see docs/operate/recovery.md"
-                : "if a directory is lost, run 'countersign restore' with the backup of "
+                : "if a directory is lost, run 'countersign backup restore' with the backup of "
                     + String.join(", ", copied));
   }
 
@@ -77,7 +77,7 @@ final class CustodyCheck {
         Diagnosis.of(
             "admin key",
             Verdict.NOTE,
-            "needs only %d of %d devices, so a faulty coordinator can have two approved records of one number signed, which splits the ring: run 'countersign admin reshare swa --threshold %d'"
+            "needs only %d of %d devices, so a faulty coordinator can have two approved records of one number signed, which splits the ring: run 'countersign key reshare swa --threshold %d'"
                 .formatted(admin.threshold(), devices, devices / 2 + 1)));
   }
 
@@ -95,7 +95,7 @@ final class CustodyCheck {
         Diagnosis.of(
             "record " + (ring.sequence() + 1),
             free < admin.threshold() ? Verdict.AWAY : Verdict.NOTE,
-            "was signed by %s and never applied, and they sign no other: run 'countersign admin take --promised'"
+            "was signed by %s and never applied, and they sign no other: run 'countersign ring take --promised'"
                 .formatted(String.join(", ", bound).replaceAll("\\p{C}", "?"))));
   }
 
@@ -123,7 +123,7 @@ final class CustodyCheck {
                 Diagnosis.of(
                     "locks of key " + key,
                     Verdict.AWAY,
-                    "too few devices are armed to sign: run 'countersign unlock %s'"
+                    "too few devices are armed to sign: run 'countersign key unlock %s'"
                         .formatted(key)))
         .toList();
   }

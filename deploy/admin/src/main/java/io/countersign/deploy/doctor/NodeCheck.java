@@ -134,7 +134,7 @@ final class NodeCheck {
           "keys",
           "it does not hold the TLS key that the configuration record pins, and the next renewal"
               + " drops its former key: run 'countersign node new-certificate' here, then"
-              + " 'countersign admin renew "
+              + " 'countersign ring renew "
               + party.name()
               + " --certificate FILE'");
     }
@@ -163,7 +163,7 @@ final class NodeCheck {
                 + damaged.reason()
                 + ". The node will not act. Keep the directory and find out who changed it"
                 + " (countersign audit verify). Restore a copy made after the node last ran, or"
-                + " else run countersign admin revoke "
+                + " else run countersign member revoke "
                 + config.node());
       }
       return Diagnosis.good("log", "all entries and seals are intact");

@@ -32,7 +32,7 @@ public final class RingCheck {
               "restore",
               Verdict.NOTE,
               staged
-                  + " holds the decrypted files of an unfinished restore: repeat countersign restore, or delete it"));
+                  + " holds the decrypted files of an unfinished restore: repeat countersign backup restore, or delete it"));
     }
     if (!Files.isDirectory(ring.path())) {
       parts.add(missing());
@@ -54,7 +54,7 @@ public final class RingCheck {
       return Diagnosis.wrong(
           "ceremony",
           "the ceremony that creates this ring is not finished: run the same command again, or end"
-              + " it with countersign ceremony abort");
+              + " it with countersign ring ceremony abort");
     }
     return Diagnosis.wrong(
         "folder", ring.path() + " is missing: create a ring with countersign up, or give --home");

@@ -76,7 +76,9 @@ final class ServiceCheck {
               Diagnosis.of(
                   "token " + token.name(),
                   Verdict.NOTE,
-                  "expires at " + end + ": issue a new one in time with countersign token create"));
+                  "expires at "
+                      + end
+                      + ": issue a new one in time with countersign member token create"));
         }
       }
       return parts;

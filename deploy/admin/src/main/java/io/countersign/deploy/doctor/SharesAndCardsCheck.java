@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks that a device's passphrase opens its share files, or that the PINs of an agents' node open
- * its cards.
+ * Checks that a device's passphrase opens its share files, or that the PINs of an approvers' node
+ * open its cards.
  *
  * <p>Secrets: the vault key or a card, during the check. No share is decrypted: only the device
  * does that, under its guard.
@@ -78,7 +78,7 @@ final class SharesAndCardsCheck {
       return Diagnosis.of(
           "shares",
           Verdict.NOTE,
-          "not checked, because only the device's unit has the credential %s: run countersign rehearse"
+          "not checked, because only the device's unit has the credential %s: run countersign ring rehearse"
               .formatted(device.passphrase().credential()));
     }
     List<String> held = new ArrayList<>();

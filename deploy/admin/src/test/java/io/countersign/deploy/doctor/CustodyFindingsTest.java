@@ -70,7 +70,7 @@ class CustodyFindingsTest {
     backUp(ring);
     assertThat(CustodyCheck.copies(ring)).isEmpty();
     assertThat(adviceForMain(ring))
-        .endsWith("run 'countersign restore' with the backup of device-1");
+        .endsWith("run 'countersign backup restore' with the backup of device-1");
 
     new TestPeople(MADE).take(ring, RingChange.of(ring).refresh(TestRing.MAIN));
     new TestResharing(MADE).commit(ring, TestRing.MAIN);
@@ -115,7 +115,7 @@ class CustodyFindingsTest {
     assertThat(CustodyCheck.arming(locks("armed", "armed", "locked"), ring)).isEmpty();
     assertThat(CustodyCheck.arming(locks("armed", "locked", "locked"), ring))
         .singleElement()
-        .matches(one -> one.text().endsWith("run 'countersign unlock main'"));
+        .matches(one -> one.text().endsWith("run 'countersign key unlock main'"));
   }
 
   private static LocksView locks(String... states) {

@@ -333,7 +333,7 @@ public final class CertificateAuthority implements AutoCloseable {
   private void requirePurpose(String purpose) {
     if (!ringKey.purposes().contains(purpose)) {
       throw new IllegalArgumentException(
-          "key %s does not have the purpose %s, only %s: name a CA key, or see 'countersign admin purposes'"
+          "key %s does not have the purpose %s, only %s: name a CA key, or see 'countersign key purposes'"
               .formatted(key.name(), purpose, String.join(", ", ringKey.purposes())));
     }
   }

@@ -58,7 +58,7 @@ record Issuer(CaKey key, List<X509Certificate> chain) {
     if (signsCrls && issuer.crlProblem().isPresent()) {
       throw new IllegalArgumentException(
           issuer.crlProblem().get()
-              + ", or take the purpose crl from the key with 'countersign admin purposes'");
+              + ", or take the purpose crl from the key with 'countersign key purposes'");
     }
     return issuer;
   }

@@ -54,7 +54,7 @@ public record Attachments(Coordinators coordinators) {
           OK,
           "the coordinator's text does not have the hash "
               + sha256
-              + ": upload it again with 'countersign admin policy FILE'");
+              + ": upload it again with 'countersign service policy FILE'");
     }
     return content;
   }

@@ -241,7 +241,7 @@ public final class Grants {
                     grant ->
                         "grant " + grant.id() + " " + grant.objection(request, now).orElseThrow())
                 .collect(Collectors.joining("; "));
-    throw MandateSupport.refusal(why + ". Ask for one with 'countersign grant'");
+    throw MandateSupport.refusal(why + ". Ask for one with 'countersign request grant'");
   }
 
   /** Returns the copy of a request that is sent under a grant. It is the same each time. */
@@ -273,6 +273,6 @@ public final class Grants {
 
   private static ClientException noGrant(String id) {
     return MandateSupport.refusal(
-        "request " + id + " is not a grant: see 'countersign grant list'");
+        "request " + id + " is not a grant: see 'countersign request grant list'");
   }
 }

@@ -169,7 +169,7 @@ public final class RingAccess implements AutoCloseable {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "ring %s has no key '%s': see countersign key list"
+                    "ring %s has no key '%s': see countersign status"
                         .formatted(ring.name(), name)));
   }
 

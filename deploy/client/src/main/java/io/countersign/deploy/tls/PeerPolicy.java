@@ -151,8 +151,8 @@ public interface PeerPolicy {
   }
 
   /**
-   * Returns {@link #api}, extended to agents' nodes. The routes give such a node only the overview,
-   * if it serves a web console.
+   * Returns {@link #api}, extended to approvers' nodes. The routes give such a node only the
+   * overview, if it serves a web console.
    */
   static PeerPolicy coordinatorApi() {
     PeerPolicy requesters = api();

@@ -40,7 +40,7 @@ final class ReissuedCertificate {
               builder.build(new JcaContentSignerBuilder(algorithm(signer)).build(signer)));
     } catch (CertificateException | OperatorCreationException e) {
       throw new TlsException(
-          "the certificate of %s cannot be reissued (%s): give it a new key with 'countersign admin renew NAME'"
+          "the certificate of %s cannot be reissued (%s): give it a new key with 'countersign ring renew NAME'"
               .formatted(original.getSubjectX500Principal(), e.getMessage()));
     }
   }

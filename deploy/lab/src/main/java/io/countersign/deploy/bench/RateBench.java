@@ -30,8 +30,8 @@ import java.util.regex.Pattern;
 /**
  * Measures signatures per second as a user gets them, against the rate that the bare
  * exponentiations allow on this machine. Nothing is approved in advance and nothing is subtracted:
- * the client, the agents and idle nodes all compete for the cores. For {@code countersign bench}
- * only, as it takes internal types. Not thread-safe.
+ * the client, the agents and idle nodes all compete for the cores. For {@code countersign lab
+ * bench} only, as it takes internal types. Not thread-safe.
  */
 public final class RateBench {
   private static final Pattern BUSY =
@@ -194,7 +194,7 @@ public final class RateBench {
             busy() - busy,
             String.format(
                 Locale.ROOT,
-                "CPU per signature: devices %.2f ms, coordinator %.2f, agents' nodes %.2f, other"
+                "CPU per signature: devices %.2f ms, coordinator %.2f, approvers' nodes %.2f, other"
                     + " nodes %.2f, client and bench %.2f, together %.2f times the exponentiations"
                     + " of %.2f ms each",
                 each[0],

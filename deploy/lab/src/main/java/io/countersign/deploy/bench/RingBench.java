@@ -86,7 +86,7 @@ public final class RingBench {
         devices.processes().size()
             + " devices; the largest coordinator "
             + Math.round(coordinators.largestResidentMebibytes())
-            + " MiB, agents' node "
+            + " MiB, approvers' node "
             + Math.round(agents.largestResidentMebibytes()));
   }
 
@@ -185,7 +185,7 @@ public final class RingBench {
             median.ratio() / t,
             String.format(
                 Locale.ROOT,
-                "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms; bare exponentiation"
+                "devices %.2f ms, coordinator %.2f ms, approvers' nodes %.2f ms; bare exponentiation"
                     + " %.2f ms (%s, RSA-%d), %d rounds from %.2f to %.2f, %d in flight,"
                     + " %d turned away as Busy",
                 median.devices(),

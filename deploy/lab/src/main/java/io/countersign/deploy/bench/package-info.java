@@ -1,6 +1,7 @@
 /**
- * The benchmarks behind {@code countersign bench}. Costs are ratios to a baseline measured in the
- * same run ({@code BareExponentiation}), so they compare across machines. See docs/operate/performance.md.
+ * The benchmarks behind {@code countersign lab bench}. Costs are ratios to a baseline measured in
+ * the same run ({@code BareExponentiation}), so they compare across machines. See
+ * docs/operate/performance.md.
  *
  * <ul>
  *   <li>{@code Primitives} measures a device's arithmetic and needs no ring.

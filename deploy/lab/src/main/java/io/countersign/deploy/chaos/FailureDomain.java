@@ -1,6 +1,6 @@
 package io.countersign.deploy.chaos;
 
-/** Nodes that fail together: a device and its agents' node, or one coordinator. */
+/** Nodes that fail together: a device and its approvers' node, or one coordinator. */
 record FailureDomain(String name) {
   private static final String AGENTS = "agents-";
 

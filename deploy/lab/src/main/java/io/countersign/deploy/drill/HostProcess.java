@@ -26,7 +26,7 @@ final class HostProcess implements AutoCloseable {
   /**
    * Describes the process without starting it.
    *
-   * @param options additional options for {@code countersign drill devices}
+   * @param options additional options for {@code countersign lab drill devices}
    * @param asNode true to use a real device's JIT settings; false for the quick compiler only,
    *     because many processes start at once on few cores
    * @param environment additional environment variables

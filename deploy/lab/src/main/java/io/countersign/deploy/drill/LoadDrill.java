@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 /**
  * Submits thousands of requests while nobody approves, then has them all approved at once, and
  * checks for lost requests and the coordinator's memory use. The approvers are the local ring's
- * agents' nodes, which are killed first and restarted later. Not thread-safe.
+ * approvers' nodes, which are killed first and restarted later. Not thread-safe.
  */
 public final class LoadDrill {
   private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;

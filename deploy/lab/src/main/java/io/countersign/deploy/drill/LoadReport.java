@@ -9,7 +9,7 @@ import java.util.List;
  * @param requests the number of accepted requests
  * @param clients the number of concurrent clients
  * @param submitSeconds the time until the last request was accepted
- * @param signSeconds the time from restarting the agents' nodes until all were signed
+ * @param signSeconds the time from restarting the approvers' nodes until all were signed
  * @param slowestStatusSeconds the slowest {@code status} response during that time
  * @param lost the ids of requests that were accepted but not signed
  * @param wrong the ids of requests whose signature does not verify

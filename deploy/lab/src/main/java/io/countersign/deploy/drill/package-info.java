@@ -1,5 +1,6 @@
 /**
- * Drills that check the product's guarantees on real processes, behind {@code countersign drill}.
+ * Drills that check the product's guarantees on real processes, behind {@code countersign lab
+ * drill}.
  *
  * <ul>
  *   <li>{@code HeartbeatDrill} checks that devices disarm and erase on time. It runs {@code

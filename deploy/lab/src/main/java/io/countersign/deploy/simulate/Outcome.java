@@ -12,7 +12,7 @@ import java.util.Optional;
 public record Outcome(long seed, String digest, int signed, Optional<String> broken) {
   /** Returns a human-readable summary with the command that prints the full trace. */
   public String shown() {
-    return "seed %d: %s%n  countersign drill simulate --trace --from %d"
+    return "seed %d: %s%n  countersign lab drill simulate --trace --from %d"
         .formatted(seed, broken.orElse("everything held"), seed);
   }
 }

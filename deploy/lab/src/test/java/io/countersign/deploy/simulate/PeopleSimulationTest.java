@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulates rings of people under fixed seeds. {@code drill simulate --people} runs others. */
+/** Simulates rings of people under fixed seeds. {@code lab drill simulate --people} runs others. */
 @Tag("simulation")
 class PeopleSimulationTest {
   private static final long SEEDS = 10;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Simulates a whole ring under a fixed list of seeds. A failing seed prints the command that shows
- * its trace; {@code countersign drill simulate} runs other seeds.
+ * its trace; {@code countersign lab drill simulate} runs other seeds.
  */
 @Tag("simulation")
 class SimulationTest {

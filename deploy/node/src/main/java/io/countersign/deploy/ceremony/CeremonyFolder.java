@@ -66,7 +66,7 @@ public record CeremonyFolder(RingFolder ring) {
             path().toString(),
             null,
             "another ceremony for a ring of this name is unfinished: end it with countersign"
-                + " ceremony abort, or continue with its plan");
+                + " ring ceremony abort, or continue with its plan");
       }
       return;
     }

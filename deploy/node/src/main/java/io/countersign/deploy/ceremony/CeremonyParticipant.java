@@ -200,7 +200,7 @@ final class CeremonyParticipant {
                     seat.name()
                         + " has its shares, but the table went away before confirming that all"
                         + " devices do: join again when it is back. If the ring already has the"
-                        + " key, or never will, clean up here with countersign ceremony abort"));
+                        + " key, or never will, clean up here with countersign ring ceremony abort"));
           } else if (installed && !end.isDone()) {
             process.say(
                 seat.name()

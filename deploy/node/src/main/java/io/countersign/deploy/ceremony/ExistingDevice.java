@@ -96,7 +96,7 @@ final class ExistingDevice implements SeatParty {
               + name
               + " is not on this machine, there is no "
               + file
-              + ": run countersign join on its own machine, with --home naming its directory");
+              + ": run countersign ring join on its own machine, with --home naming its directory");
     }
     return NodeConfigReader.read(file);
   }

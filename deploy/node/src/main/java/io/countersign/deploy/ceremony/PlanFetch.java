@@ -48,7 +48,7 @@ public final class PlanFetch {
     String id = hash.strip().toLowerCase(Locale.ROOT);
     if (!HASH.matcher(id).matches()) {
       throw new IllegalArgumentException(
-          "--plan takes the 64 hexadecimal digits that 'countersign ceremony plan' prints; name a"
+          "--plan takes the 64 hexadecimal digits that 'countersign ring ceremony plan' prints; name a"
               + " plan's file without --plan");
     }
     Optional<Plan> begun = begun(id, home.resolve("rings"));

@@ -26,7 +26,10 @@ public final class PlanFile {
 
   private PlanFile() {}
 
-  /** Returns true if the file is a generated plan, as written by {@code ceremony plan --output}. */
+  /**
+   * Returns true if the file is a generated plan, as written by {@code ring ceremony plan
+   * --output}.
+   */
   public static boolean isOfOneCeremony(Path file) throws IOException {
     if (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
       throw new IllegalArgumentException(
@@ -48,7 +51,7 @@ public final class PlanFile {
     if (!isOfOneCeremony(file)) {
       throw new IllegalArgumentException(
           file
-              + " is not a shared ceremony plan: generate one with countersign ceremony plan FILE"
+              + " is not a shared ceremony plan: generate one with countersign ring ceremony plan FILE"
               + " --output PLAN, and give it to every party");
     }
     return shared(file);

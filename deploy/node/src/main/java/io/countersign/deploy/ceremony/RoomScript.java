@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * aloud.
  */
 public final class RoomScript {
-  /** The runbook's name for the file that {@code ceremony plan} writes. */
+  /** The runbook's name for the file that {@code ring ceremony plan} writes. */
   private static final String FILE = "ring.plan";
 
   private final Plan plan;
@@ -67,7 +67,12 @@ public final class RoomScript {
     return plan.seats().stream()
         .map(
             seat ->
-                "countersign join --plan " + hash + " --seat " + seat.name() + " --table " + table)
+                "countersign ring join --plan "
+                    + hash
+                    + " --seat "
+                    + seat.name()
+                    + " --table "
+                    + table)
         .toList();
   }
 
@@ -199,16 +204,18 @@ public final class RoomScript {
   private void steps(boolean written) {
     if (written) {
       step(
-          "EVERYBODY reviews the plan, with 'countersign ceremony plan " + FILE + "' or on paper,");
+          "EVERYBODY reviews the plan, with 'countersign ring ceremony plan "
+              + FILE
+              + "' or on paper,");
       more("and reads the plan's fingerprint aloud. Anyone who sees different words says stop:");
       words(Octets.ofHex(plan.id()));
     } else {
-      step("THE ORGANIZER runs: countersign ceremony plan FILE --output " + FILE);
+      step("THE ORGANIZER runs: countersign ring ceremony plan FILE --output " + FILE);
       more("and gives everybody the script that it prints, which has the plan's HASH.");
     }
     enrolments();
     step("AT THE TABLE (the relay: any machine that all parties reach; it learns no secret):");
-    more("countersign ceremony table " + FILE + " --listen 0.0.0.0:7400" + card());
+    more("countersign ring ceremony table " + FILE + " --listen 0.0.0.0:7400" + card());
     step("AT EACH PARTY, on its own machine, its operator runs:");
     joinCommands(plan, written ? plan.id() : "HASH", "TABLE:7400").forEach(this::more);
     step("EVERYBODY sees the roster: parties, their keys, the hash of the software, 16 words.");
@@ -229,12 +236,13 @@ public final class RoomScript {
             + " compare it.");
     int installed = step;
     step("AUDITORS take the transcript from the table and run, offline:");
-    more("countersign ceremony verify TRANSCRIPT");
+    more("countersign ring ceremony verify TRANSCRIPT");
     if (plan.v() == Plan.VERSION) {
       step(
           "EACH APPROVER who decides in person removes their card and PIN, keys/AGENT.p12 and"
               + " keys/AGENT.pin,");
-      more("from their agents' node, and sets in its node.conf: { agent = AGENT, policy = ask }");
+      more(
+          "from their approvers' node, and sets in its node.conf: { agent = AGENT, policy = ask }");
       more("A card left on the node approves every request, including changes to the ring.");
     } else if (!access.policy().people().isEmpty()) {
       step(
@@ -243,8 +251,10 @@ public final class RoomScript {
     step("EACH PARTY starts its node with the command that join has printed.");
     lines.add("");
     lines.add(
-        "To cancel before step " + installed + ", run at the table: countersign ceremony abort");
-    lines.add("All on one machine instead: countersign ceremony run FILE --home DIR" + card());
+        "To cancel before step "
+            + installed
+            + ", run at the table: countersign ring ceremony abort");
+    lines.add("All on one machine instead: countersign ring ceremony run FILE --home DIR" + card());
   }
 
   /** Adds the step in which the holders of cards confirm their enrolments. */
@@ -280,9 +290,9 @@ public final class RoomScript {
   private void furtherKeys() {
     more("The devices check and store their shares. They keep running meanwhile.");
     step("AUDITORS take the transcript from the table and run, offline:");
-    more("countersign ceremony verify TRANSCRIPT");
+    more("countersign ring ceremony verify TRANSCRIPT");
     step("A REQUESTER asks the approvers of the admin key (swa) to add the keys to the ring:");
-    more("countersign admin add-key TRANSCRIPT");
+    more("countersign key add TRANSCRIPT");
     lines.add("");
     lines.add("Until then the new keys cannot sign, and the ring is unchanged.");
   }

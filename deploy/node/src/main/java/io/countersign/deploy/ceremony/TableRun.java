@@ -107,7 +107,7 @@ public final class TableRun implements AutoCloseable {
                         folder.path().toString(),
                         null,
                         "another process runs this ceremony: wait for it, or run countersign"
-                            + " ceremony abort"));
+                            + " ring ceremony abort"));
     try {
       return new TableRun(
           folder, lock, new CeremonyRelay(empty, card, folder, listen, shown, say, clock));
@@ -198,15 +198,15 @@ public final class TableRun implements AutoCloseable {
           "ceremony:concluded",
           "",
           "its devices have their shares, so it can no longer be aborted: finish it"
-              + " with the command that started it, or with countersign ceremony resume");
+              + " with the command that started it, or with countersign ring ceremony resume");
     }
     if (!folder.hasSeats()) {
       if (outcome.isEmpty()) {
         return false;
       }
       say.accept(
-          "parties on other machines can no longer be notified: where countersign join is still"
-              + " waiting, stop it and run countersign ceremony abort there");
+          "parties on other machines can no longer be notified: where countersign ring join is still"
+              + " waiting, stop it and run countersign ring ceremony abort there");
     }
     InetSocketAddress nowhere = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (TableRun run = begin(plan.get(), folder, nowhere, roster -> {}, say, clock)) {

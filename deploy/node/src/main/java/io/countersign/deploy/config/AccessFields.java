@@ -85,7 +85,7 @@ final class AccessFields {
   /**
    * Reads people, machines, classes and the administrator.
    *
-   * @param hosted the approvers whose cards are on agents' nodes
+   * @param hosted the approvers whose cards are on approvers' nodes
    * @return one entry for each person and each device that they serve
    */
   List<Plan.Agent> approvers(Fields file, List<String> devices, List<Plan.Agent> hosted) {
@@ -175,7 +175,7 @@ final class AccessFields {
             .distinct()
             .toList();
     if (meant.isEmpty()) {
-      problems.add(named + " is neither an agents' node nor a card on one");
+      problems.add(named + " is neither an approvers' node nor a card on one");
     }
     for (String machine : meant) {
       if (machines.put(machine, new AccessPolicy.Machine(machine, rules, "")) != null) {

@@ -15,7 +15,7 @@ final class AgentRights {
   private final Map<String, List<String>> named = new LinkedHashMap<>();
 
   /**
-   * @param names agents, or agents' nodes, which stand for all agents that they host
+   * @param names agents, or approvers' nodes, which stand for all agents that they host
    */
   void name(String key, List<String> names) {
     named.put(key, names);
@@ -46,7 +46,7 @@ final class AgentRights {
                 .forEach(
                     name ->
                         problems.add(
-                            "key %s: agents: '%s' is neither an agent nor an agents' node"
+                            "key %s: agents: '%s' is neither an agent nor an approvers' node"
                                 .formatted(Name.printable(key), Name.printable(name)))));
     return agents.stream()
         .map(agent -> agent.mayUse(keys.stream().filter(key -> isNamed(agent, key)).toList()))

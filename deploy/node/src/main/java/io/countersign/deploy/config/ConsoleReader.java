@@ -5,7 +5,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 
-/** The reader of {@code console} in the {@code node.conf} of an agents' node. */
+/** The reader of {@code console} in the {@code node.conf} of an approvers' node. */
 final class ConsoleReader {
   private ConsoleReader() {}
 

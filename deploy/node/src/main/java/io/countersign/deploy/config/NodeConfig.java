@@ -261,7 +261,7 @@ public record NodeConfig(
   public record MessageServerPart(LockOutPolicy lockOut) implements Part {}
 
   /**
-   * The settings of an agents' node, which hosts cards.
+   * The settings of an approvers' node, which hosts cards.
    *
    * @param people agents who keep their own cards and decide in person
    */
@@ -288,7 +288,7 @@ public record NodeConfig(
   }
 
   /**
-   * The held-key service of an agents' node.
+   * The held-key service of an approvers' node.
    *
    * @param listen the local address of its HTTPS listener
    * @param folder holds the wrapped keys and the invitations
@@ -296,7 +296,7 @@ public record NodeConfig(
   public record HeldKeys(Endpoint listen, Path folder) {}
 
   /**
-   * The web console of an agents' node.
+   * The web console of an approvers' node.
    *
    * @param url the origin at which browsers reach it
    * @param listen the local address of its HTTPS listener

@@ -340,7 +340,7 @@ public final class NodeConfigReader {
           heading(file),
           List.of(
               "this device is erased by its guard, and its log says why: it never signs again, and"
-                  + " the ring goes on without it (countersign admin revoke "
+                  + " the ring goes on without it (countersign member revoke "
                   + config.node()
                   + ")"),
           false,

@@ -5,8 +5,8 @@ import java.util.List;
 
 /**
  * JIT compiler settings for the nodes of a local ring. More compilation slows startup and lowers
- * the steady-state cost of a signature; see {@code docs/operate/performance.md}. The constants are spelled
- * as on the command line.
+ * the steady-state cost of a signature; see {@code docs/operate/performance.md}. The constants are
+ * spelled as on the command line.
  */
 public enum Compilers {
   /** C1 only, late and with little inlining: for a ring that runs for about a minute. */

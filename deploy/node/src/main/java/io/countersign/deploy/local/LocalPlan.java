@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Builds the ceremony plan of a local ring: the admin key ({@code swa}), one document key, and
- * either people who serve every device or one agents' node for each device.
+ * either people who serve every device or one approvers' node for each device.
  */
 public final class LocalPlan {
   /** Maps every party's name to the loopback address. */

@@ -74,7 +74,7 @@ public final class MakingFolder implements AutoCloseable {
       throw new FileAlreadyExistsException(
           target.ceremony().toString(),
           null,
-          "a ceremony is creating the ring of this name: finish it, or run countersign ceremony"
+          "a ceremony is creating the ring of this name: finish it, or run countersign ring ceremony"
               + " abort");
     }
   }

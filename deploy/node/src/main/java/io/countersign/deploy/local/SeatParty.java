@@ -23,7 +23,7 @@ public interface SeatParty extends AutoCloseable {
   /** Returns the manufacturer's certificates for the identity key as hex DER, if any. */
   List<String> made() throws IOException;
 
-  /** Returns the cards of an agents' node in the plan's order. Empty for other roles. */
+  /** Returns the cards of an approvers' node in the plan's order. Empty for other roles. */
   List<CeremonyMessage.Card> cards() throws IOException;
 
   /**

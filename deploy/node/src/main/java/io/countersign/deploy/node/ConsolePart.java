@@ -8,7 +8,7 @@ import io.countersign.protocol.log.NodeLog;
 import java.io.IOException;
 import java.time.Clock;
 
-/** The web console of an agents' node, with the timer that erases revoked people's keys. */
+/** The web console of an approvers' node, with the timer that erases revoked people's keys. */
 final class ConsolePart implements AutoCloseable {
   private final NodeConsole console;
   private final Sweeper sweeper;

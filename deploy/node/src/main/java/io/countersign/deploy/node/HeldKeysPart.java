@@ -28,7 +28,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
 
-/** The held-key service of an agents' node, with its listener. */
+/** The held-key service of an approvers' node, with its listener. */
 final class HeldKeysPart implements AutoCloseable {
   private final HeldKeyService service;
   private final DelegationDesk desk;

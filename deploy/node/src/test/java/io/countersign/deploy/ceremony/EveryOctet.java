@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Flips the bytes of a transcript one at a time, and checks that {@code ceremony verify} would
+ * Flips the bytes of a transcript one at a time, and checks that {@code ring ceremony verify} would
  * detect each change: {@code EveryOctet TRANSCRIPT SEED [SAMPLES]}. The lines before the changed
  * one are verified only once and reading stops at the first fault, so a whole file takes minutes.
  */

@@ -11,7 +11,7 @@ const page = (...parts) => h('div', { class: 'stack' }, ...parts);
 export async function policyPage({ session }) {
   const { serial, sha256, text } = await session.call('policy');
   return page(
-    pageHead('Policy', "Only the ring's approvers can change it, through countersign admin policy."),
+    pageHead('Policy', "Only the ring's approvers can change it, through countersign service policy."),
     card('In force', facts([['Serial', serial], ['SHA-256', h('code', {}, sha256)]]), h('pre', {}, safeText(text, { multiline: true }))));
 }
 

@@ -104,8 +104,8 @@ public final class CustodyEffects {
 
   /**
    * Returns the configuration in which a device is revoked, with its message server, its machines,
-   * and each of their agents' nodes that then serves only revoked devices. People stay, and so does
-   * a node that holds or serves the key of one of them.
+   * and each of their approvers' nodes that then serves only revoked devices. People stay, and so
+   * does a node that holds or serves the key of one of them.
    */
   public static Configuration departed(Configuration before, String device) {
     RingRecord last = before.record();

@@ -156,11 +156,11 @@ public record MemberCertificate(String member, Octets toBeSigned) {
         isRequested(request)
             && request.name().startsWith(NAME_PREFIX)
             && request.algorithm() == AdminDocument.ALGORITHM,
-        "the admin key certifies only members of its ring: use 'countersign admin certificate'");
+        "the admin key certifies only members of its ring: use 'countersign member certificate'");
     MemberCertificate certificate = of(ring, request.name().substring(NAME_PREFIX.length()));
     require(
         certificate.toBeSigned().sha256().hex().equals(request.digest()),
-        "it is not the certificate that the current record gives %s: run 'countersign admin certificate' again"
+        "it is not the certificate that the current record gives %s: run 'countersign member certificate' again"
             .formatted(certificate.member()));
     return certificate;
   }

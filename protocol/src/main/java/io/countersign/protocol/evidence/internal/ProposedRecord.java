@@ -194,7 +194,7 @@ public final class ProposedRecord {
     require(
         canSign(Set.of()),
         DATE,
-        "it leaves too few unexpired cards to approve another record: run 'countersign admin renew"
+        "it leaves too few unexpired cards to approve another record: run 'countersign ring renew"
             + " --all'");
     Set<String> doubtful = new TreeSet<>();
     for (int i = 0; i < last.parties().size(); i++) {

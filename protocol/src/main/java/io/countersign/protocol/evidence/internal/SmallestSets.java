@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 
 /**
  * The smallest sets of card holders that could sign with a key alone. A holder is a person, or an
- * agents' node with all of its cards. Expired cards count, because they can be renewed. An empty
+ * approvers' node with all of its cards. Expired cards count, because they can be renewed. An empty
  * list means that no such set exists.
  *
  * @param people a smallest set of people only
- * @param nodes a smallest set of agents' nodes only
+ * @param nodes a smallest set of approvers' nodes only
  * @param mixed a smallest set of any holders
  * @param exact false if the search was cut short, so that smaller sets may exist. A set of one is
  *     always found
@@ -32,7 +32,7 @@ public record SmallestSets(
   /**
    * An approver who counts for the key at one device.
    *
-   * @param node the agents' node that hosts their card; empty for a person
+   * @param node the approvers' node that hosts their card; empty for a person
    * @param actor the approver, or one holder if the approver is a role
    */
   public record Approver(String name, String device, String node, String actor) {
@@ -223,7 +223,7 @@ public record SmallestSets(
       sets.add(named(people, "person", "people"));
     }
     if (!nodes.isEmpty()) {
-      sets.add(named(nodes, "agents' node", "agents' nodes"));
+      sets.add(named(nodes, "approvers' node", "approvers' nodes"));
     }
     if (!mixed.equals(people) && !mixed.equals(nodes)) {
       sets.add(named(mixed, "holder", "people and nodes together"));

@@ -1,6 +1,6 @@
 /**
- * The runtime shared by devices, message servers, agents' nodes and coordinators. These are plain
- * classes that a role's actors call; each role keeps its own message types and dispatch.
+ * The runtime shared by devices, message servers, approvers' nodes and coordinators. These are
+ * plain classes that a role's actors call; each role keeps its own message types and dispatch.
  *
  * <ul>
  *   <li>{@link InboundBudget} bounds the envelopes that wait to be opened.

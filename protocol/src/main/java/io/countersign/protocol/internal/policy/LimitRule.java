@@ -90,7 +90,7 @@ public final class LimitRule {
   private static EvidenceException refusal(String check, Ring.KeySet key, String cause) {
     return new EvidenceException(
         check,
-        "key %s may not sign this: %s; 'countersign admin limits %s' shows its limits"
+        "key %s may not sign this: %s; 'countersign key limits %s' shows its limits"
             .formatted(key.name(), cause, key.name()));
   }
 }

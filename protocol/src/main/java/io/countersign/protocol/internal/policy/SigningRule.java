@@ -173,7 +173,7 @@ public final class SigningRule {
     }
     return violation(
         Reason.PURPOSE,
-        "key %s is for %s, not for %s; if its purposes changed, run 'countersign admin record'"
+        "key %s is for %s, not for %s; if its purposes changed, run 'countersign ring record'"
             .formatted(key.name(), key.record().purposes(), purpose));
   }
 
@@ -359,7 +359,7 @@ public final class SigningRule {
   }
 
   private static String lifting(KeyRecord key) {
-    return "to let it sign any file, run 'countersign admin purposes %s %s'"
+    return "to let it sign any file, run 'countersign key purposes %s %s'"
         .formatted(key.name(), String.join(" ", key.purposes().names()));
   }
 

@@ -81,7 +81,7 @@ public record WrappedSecret(
             () ->
                 new EvidenceException(
                     "unwrap:key",
-                    "ring %s has no key '%s' of purpose unwrap: see 'countersign key list'"
+                    "ring %s has no key '%s' of purpose unwrap: see 'countersign status'"
                         .formatted(ring.name(), Name.printable(name))));
   }
 

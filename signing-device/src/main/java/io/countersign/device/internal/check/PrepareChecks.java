@@ -155,7 +155,7 @@ public final class PrepareChecks {
         throw new RefusalException(
             Code.NOT_READY,
             AutomaticRecord.SHARE_LOST,
-            "%s no longer has the new share of key %s that this record commits: run 'countersign admin refresh %s'"
+            "%s no longer has the new share of key %s that this record commits: run 'countersign key refresh %s'"
                 .formatted(self.name(), key, key));
       }
     }
@@ -236,7 +236,7 @@ public final class PrepareChecks {
       throw new RefusalException(
           Code.NOT_READY,
           "share:restored",
-          "%s was restored from a backup, and no record says so yet: run 'countersign restore confirm'"
+          "%s was restored from a backup, and no record says so yet: run 'countersign backup restore confirm'"
               .formatted(device));
     }
   }

@@ -110,7 +110,7 @@ public record RecordVote(Ring ring, String self, ShareInventory holdings) {
     if (before >= lock.need() && left < lock.need()) {
       throw refusal(
           "record:lock",
-          "%s could never open its share of key %s again, whose lock needs %d of %s: add approvers if needed, run 'countersign unlock %s', then change one card at a time"
+          "%s could never open its share of key %s again, whose lock needs %d of %s: add approvers if needed, run 'countersign key unlock %s', then change one card at a time"
               .formatted(self, key, lock.need(), String.join(", ", inForce), key));
     }
     // The key is safe only if each of the t voters has a lock that still opens.

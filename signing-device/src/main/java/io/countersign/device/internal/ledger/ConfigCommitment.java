@@ -51,7 +51,7 @@ public record ConfigCommitment(
           given
               ? "gave a partial signature of another record number "
                   + record
-                  + ": finish that one with 'countersign admin take --promised'"
+                  + ": finish that one with 'countersign ring take --promised'"
               : "voted for another record number "
                   + record
                   + ", which may be signed until "

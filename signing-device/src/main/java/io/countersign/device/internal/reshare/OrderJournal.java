@@ -76,7 +76,7 @@ public record OrderJournal(
       throw new RefusalException(
           Code.NOT_READY,
           "reshare:full",
-          "%d runs of this order were never committed: order it again with 'countersign admin refresh %s'"
+          "%d runs of this order were never committed: order it again with 'countersign key refresh %s'"
               .formatted(MAX_CANDIDATES, key));
     }
   }

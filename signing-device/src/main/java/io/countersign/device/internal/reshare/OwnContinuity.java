@@ -105,7 +105,7 @@ final class OwnContinuity {
     return new RefusalException(
         Refusal.Code.NOT_READY,
         "reshare:continuity",
-        "%s lacks its continuity key for key %s, as an old copy of its directory would: put back its newest directory, restore a backup, or run 'countersign admin replace-device %s'"
+        "%s lacks its continuity key for key %s, as an old copy of its directory would: put back its newest directory, restore a backup, or run 'countersign device replace %s'"
             .formatted(self, key, self));
   }
 

@@ -17,8 +17,8 @@ public record Account(ConsoleNodes.Node node, Ring ring, ConsoleFolder.Entry ent
 
   /** How far an enrolment has come. */
   enum State {
-    CONSENT("needs-consent", "waits for 'countersign agent consent %s'"),
-    RECORD("needs-record", "waits for a record: 'countersign agent consent %s --propose'"),
+    CONSENT("needs-consent", "waits for 'countersign member account consent %s'"),
+    RECORD("needs-record", "waits for a record: 'countersign member account consent %s --propose'"),
     ACTIVE("active", "approves"),
     VIEWER("viewer", "views only");
 
@@ -67,7 +67,7 @@ public record Account(ConsoleNodes.Node node, Ring ring, ConsoleFolder.Entry ent
 
   public static AdminException unknown(String name) {
     return Names.mistake(
-        "'%s' has not enrolled at a console on this machine: see 'countersign agent list'"
+        "'%s' has not enrolled at a console on this machine: see 'countersign member account list'"
             .formatted(Name.printable(name)));
   }
 

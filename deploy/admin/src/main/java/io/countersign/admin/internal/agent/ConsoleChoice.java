@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The agents' node at which a person is to be invited.
+ * The approvers' node at which a person is to be invited.
  *
  * @param isNew true if the local ring has to get that node first
  * @param device the device that the invitation names
@@ -54,7 +54,7 @@ public record ConsoleChoice(String node, boolean isNew, String device) {
             ? List.of(nodes.named(node.get()))
             : mayAdd ? nodes.all() : nodes.serving(node);
     String refusal =
-        "no agents' node on this machine has a console: run 'countersign node configure NODE --console URL', and restart the node";
+        "no approvers' node on this machine has a console: run 'countersign node configure NODE --console URL', and restart the node";
     for (ConsoleNodes.Node one :
         candidates.stream()
             .filter(one -> !placement.ring().revokes(one.name()))
@@ -72,7 +72,7 @@ public record ConsoleChoice(String node, boolean isNew, String device) {
         return Optional.of(one.name());
       }
       refusal =
-          "with %s, %s alone could sign with key %s, because a console could steal the keys that it serves: name another --device, or invite %s at another agents' node"
+          "with %s, %s alone could sign with key %s, because a console could steal the keys that it serves: name another --device, or invite %s at another approvers' node"
               .formatted(name, one.name(), key.get(), name);
     }
     if (mayAdd) {

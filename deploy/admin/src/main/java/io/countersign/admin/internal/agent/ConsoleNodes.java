@@ -26,12 +26,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The web consoles of the agents' nodes on this machine, as their operator reaches them. */
+/** The web consoles of the approvers' nodes on this machine, as their operator reaches them. */
 public final class ConsoleNodes {
   private final RingHome here;
   private final HeldKeyNodes installed;
 
-  /** An agents' node on this machine. */
+  /** An approvers' node on this machine. */
   public record Node(NodeConfig config) {
     public String name() {
       return config.node();
@@ -86,7 +86,7 @@ public final class ConsoleNodes {
     this.installed = new HeldKeyNodes(here);
   }
 
-  /** Returns the agents' nodes that are installed here. */
+  /** Returns the approvers' nodes that are installed here. */
   public List<Node> all() {
     here.existing();
     return installed.all().stream().map(one -> new Node(one.config())).toList();
@@ -111,7 +111,7 @@ public final class ConsoleNodes {
     }
     if (newest == null) {
       throw new AdminException(
-          Reason.LOCAL, "this machine has no node of the ring: run this on an agents' node");
+          Reason.LOCAL, "this machine has no node of the ring: run this on an approvers' node");
     }
     return newest;
   }
@@ -130,7 +130,7 @@ public final class ConsoleNodes {
         .orElseThrow();
   }
 
-  /** Adds an agents' node to a local ring. */
+  /** Adds an approvers' node to a local ring. */
   public ChangeResult add(String node, ChangeSettings change)
       throws IOException, InterruptedException {
 

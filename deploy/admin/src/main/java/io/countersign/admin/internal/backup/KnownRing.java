@@ -210,7 +210,7 @@ final class KnownRing {
     } catch (EvidenceException e) {
       throw new AdminException(
           Reason.INTEGRITY,
-          "%s is not a welcome file of this ring (%s): get one from 'countersign admin welcome'"
+          "%s is not a welcome file of this ring (%s): get one from 'countersign node welcome'"
               .formatted(file, e.getMessage()));
     }
   }

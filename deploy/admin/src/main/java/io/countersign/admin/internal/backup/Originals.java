@@ -108,7 +108,7 @@ final class Originals {
     if (!off.isEmpty()) {
       throw new AdminException(
           Reason.REFUSED,
-          "%s is switched off at %s: replace it, or have its operators run 'countersign satellite on %s'"
+          "%s is switched off at %s: replace it, or have its operators run 'countersign device satellite on %s'"
               .formatted(device, String.join(", ", off), device));
     }
   }

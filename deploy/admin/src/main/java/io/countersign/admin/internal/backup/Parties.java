@@ -87,7 +87,7 @@ final class Parties {
     if (party.role() == Role.SATELLITE) {
       throw new AdminException(
           Reason.REFUSED,
-          "a satellite has no backup, because restoring it would switch devices on again: give a lost one new keys with 'countersign admin replace-node'");
+          "a satellite has no backup, because restoring it would switch devices on again: give a lost one new keys with 'countersign node replace'");
     }
     return party;
   }

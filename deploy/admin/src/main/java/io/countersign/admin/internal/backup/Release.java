@@ -47,7 +47,7 @@ public final class Release {
    */
   public record Request(int v, String recipient, List<String> backups) {
     static Request read(Path file) throws IOException {
-      return Release.read(file, Request.class, "a request of 'countersign restore'");
+      return Release.read(file, Request.class, "a request of 'countersign backup restore'");
     }
 
     public List<BackupHeader> headers() {

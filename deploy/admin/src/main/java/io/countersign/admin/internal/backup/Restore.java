@@ -200,7 +200,7 @@ public record Restore(
     if (tickets.isEmpty()) {
       throw new AdminException(
           Reason.LOCAL,
-          "nothing was restored on this machine: give the ticket that 'countersign restore' printed");
+          "nothing was restored on this machine: give the ticket that 'countersign backup restore' printed");
     }
     return tickets;
   }

@@ -142,7 +142,9 @@ public final class RestoreRecord {
         .map(Ticket::text)
         .collect(
             Collectors.joining(
-                " ", "to finish, run where a requester is: countersign restore confirm ", ""));
+                " ",
+                "to finish, run where a requester is: countersign backup restore confirm ",
+                ""));
   }
 
   /** Returns the devices that are up. Nodes that were just restored need some time to start. */
@@ -193,7 +195,7 @@ public final class RestoreRecord {
           keys.add(key.name());
         } else {
           listener.progress(
-              "key %s is not refreshed while %s is down: run 'countersign admin refresh %s' later"
+              "key %s is not refreshed while %s is down: run 'countersign key refresh %s' later"
                   .formatted(key.name(), String.join(", ", down), key.name()));
         }
       }

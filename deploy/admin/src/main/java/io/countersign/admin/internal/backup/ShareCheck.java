@@ -92,7 +92,7 @@ final class ShareCheck implements Archive.Visitor {
       if (!copy.locks().contains(CopyEntries.lock(key.name(), lock.group().keepers()))) {
         throw new AdminException(
             Reason.REFUSED,
-            "%s has another lock of key %s than copy %s names: run 'countersign unlock %s' if 'countersign status' asks for it, then 'countersign backup %s'"
+            "%s has another lock of key %s than copy %s names: run 'countersign key unlock %s' if 'countersign status' asks for it, then 'countersign backup %s'"
                 .formatted(copy.party(), key.name(), copy.id(), key.name(), copy.party()));
       }
     }
@@ -152,7 +152,7 @@ final class ShareCheck implements Archive.Visitor {
     } catch (ShareFileException | CheckFailed e) {
       throw new AdminException(
           Reason.INTEGRITY,
-          "%s has no usable share of key %s (%s): see 'countersign status'; 'admin refresh %s' gives a running device a new one"
+          "%s has no usable share of key %s (%s): see 'countersign status'; 'key refresh %s' gives a running device a new one"
               .formatted(device, key.name(), e.getMessage(), key.name()));
     } finally {
       rows.forEach(SecretInteger::close);

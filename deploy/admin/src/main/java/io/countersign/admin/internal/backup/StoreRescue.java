@@ -28,7 +28,7 @@ final class StoreRescue {
   /** Returns what to add to the refusal of a party's backup. */
   static String advice(Ring ring, String party) {
     return isService(ring, party)
-        ? ". 'countersign restore --store-only DIR' still gives the service's store"
+        ? ". 'countersign backup restore --store-only DIR' still gives the service's store"
         : "";
   }
 

@@ -38,7 +38,7 @@ public record Ticket(String party, String copy, String id) {
           Reason.LOCAL,
           "'"
               + Name.printable(text)
-              + "' is not a ticket: give PARTY:COPY:ID as 'countersign restore' printed it");
+              + "' is not a ticket: give PARTY:COPY:ID as 'countersign backup restore' printed it");
     }
     return new Ticket(parts.group(1), parts.group(2), parts.group(3));
   }

@@ -1,5 +1,6 @@
 /**
- * Backups: copies of a party's content, encrypted to custodians' cards. See docs/operate/backups.md.
+ * Backups: copies of a party's content, encrypted to custodians' cards. See
+ * docs/operate/backups.md.
  *
  * <ul>
  *   <li>The file: {@code BackupFile} frames and signs it, {@code BackupHeader} describes it, {@code

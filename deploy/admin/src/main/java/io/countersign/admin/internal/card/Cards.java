@@ -37,13 +37,13 @@ public final class Cards {
             "this is not the card of "
                 + name
                 + " in the ring's record: use that card, or have this one enrolled with"
-                + " 'countersign admin replace-card'");
+                + " 'countersign member replace-card'");
   }
 
   public static AdminException notEnrolled(Ring ring, String name) {
     return new AdminException(
         Reason.REFUSED,
-        "ring %s has no agent '%s': have the card enrolled with 'countersign admin add-agent'"
+        "ring %s has no agent '%s': have the card enrolled with 'countersign member add'"
             .formatted(ring.name(), name));
   }
 }

@@ -43,7 +43,7 @@ public record HeldCardUnlock(
     if (nodes.isEmpty()) {
       throw new AdminException(
           Reason.REFUSED,
-          "no node holds a key of '%s': see 'countersign admin members'"
+          "no node holds a key of '%s': see 'countersign member list'"
               .formatted(Name.printable(name)));
     }
     String serial = ring.agent(name).orElseThrow().serial();

@@ -34,7 +34,7 @@ public final class HeldCopies {
   private static AdminException notAllowed(Ring ring, String name, String node) {
     return new AdminException(
         Reason.REFUSED,
-        "record %s does not let %s hold the key of %s: have an administrator run 'countersign admin allow-copy %s --to %s'"
+        "record %s does not let %s hold the key of %s: have an administrator run 'countersign card allow-copy %s --to %s'"
             .formatted(ring.sequence(), Name.printable(node), name, name, Name.printable(node)));
   }
 
@@ -48,7 +48,7 @@ public final class HeldCopies {
       Ring ring, String name, List<String> here, List<String> destroyed) {
     if (destroyed.isEmpty() && ring.policy().delegations().nodesOf(name).isEmpty()) {
       throw new AdminException(
-          Reason.LOCAL, "no node holds a key of " + name + ": see 'countersign admin members'");
+          Reason.LOCAL, "no node holds a key of " + name + ": see 'countersign member list'");
     }
     return HeldState.nodesOf(ring, name).stream()
         .filter(at -> !here.contains(at.node()))

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A file that lists the keys dealt for one key description, so that {@code admin add-key} can tell
- * that it is being repeated. It is named after the description's hash.
+ * A file that lists the keys dealt for one key description, so that {@code key add} can tell that
+ * it is being repeated. It is named after the description's hash.
  */
 final class DealtKeys {
   private static final int MAX_BYTES = 1024 * 1024;

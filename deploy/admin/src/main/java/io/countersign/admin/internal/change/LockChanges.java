@@ -35,7 +35,7 @@ final class LockChanges {
         .map(KeyRecord::name)
         .map(
             key ->
-                "key %s is locked for the earlier cards until it is next opened: once this record is active, have the unlock request approved that this command files where needed (or run 'countersign unlock %s'), or the next loss of a card can lose the key"
+                "key %s is locked for the earlier cards until it is next opened: once this record is active, have the unlock request approved that this command files where needed (or run 'countersign key unlock %s'), or the next loss of a card can lose the key"
                     .formatted(key, key))
         .toList();
   }
@@ -69,7 +69,7 @@ final class LockChanges {
       if (Math.min(openable, staffed) >= key.threshold() && remaining < key.threshold()) {
         throw new AdminException(
             Reason.REFUSED,
-            "this would lose key %s, because too few of the cards that lock its shares are known to stay in force: first start its devices, add approvers and run 'countersign unlock %s', then remove or replace one card at a time"
+            "this would lose key %s, because too few of the cards that lock its shares are known to stay in force: first start its devices, add approvers and run 'countersign key unlock %s', then remove or replace one card at a time"
                 .formatted(key.name(), key.name()));
       }
     }

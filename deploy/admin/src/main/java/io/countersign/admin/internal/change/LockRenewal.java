@@ -69,7 +69,7 @@ final class LockRenewal {
       session
           .listener()
           .progress(
-              "no unlock request could be filed (%s): run 'countersign unlock KEY' for %s"
+              "no unlock request could be filed (%s): run 'countersign key unlock KEY' for %s"
                   .formatted(e.getMessage(), String.join(", ", keys)));
     }
     return filed;

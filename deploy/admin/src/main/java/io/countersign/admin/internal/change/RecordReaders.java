@@ -155,7 +155,7 @@ public final class RecordReaders {
           .append(String.join(", ", unknown))
           .append(". Upgrade and start them. For a node that is gone for good, or an upgraded")
           .append(" heartbeat source, satellite or service on another machine, run")
-          .append(" 'countersign admin formats --confirm NAME' first.");
+          .append(" 'countersign ring formats --confirm NAME' first.");
     }
     throw new AdminException(Reason.CANNOT_SUCCEED, text.toString());
   }

@@ -40,7 +40,7 @@ record Version4(Ring ring, Configuration next, RecordReaders readers, Listener l
       return Optional.of("new shares then outdate stolen copies of devices");
     }
     listener.progress(
-        "new shares outdate a stolen copy of a device's directory only after 'countersign admin refresh --all --upgrade-records': see docs/operate/upgrading.md");
+        "new shares outdate a stolen copy of a device's directory only after 'countersign key refresh --all --upgrade-records': see docs/operate/upgrading.md");
     return Optional.empty();
   }
 

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 
 /**
  * Creates, installs and removes the nodes of devices in a local ring: the device itself, its
- * message server and its agents' node. The ring's supervisor starts what is installed.
+ * message server and its approvers' node. The ring's supervisor starts what is installed.
  */
 final class LocalDevices {
   private static final String AGENTS_PREFIX = "agents-";
@@ -105,7 +105,7 @@ final class LocalDevices {
             one -> one.address().startsWith("127.") && folder.nodeNames().contains(one.name()))) {
       throw new AdminException(
           Reason.LOCAL,
-          "ring %s is not a local ring in %s, so a new device cannot be created here: run 'countersign join --device NAME' on its machine, and give the file NAME.join instead of the name"
+          "ring %s is not a local ring in %s, so a new device cannot be created here: run 'countersign ring join --device NAME' on its machine, and give the file NAME.join instead of the name"
               .formatted(ring.name(), home));
     }
   }

@@ -104,7 +104,7 @@ public final class Order {
     for (Ring.KeySet key : keysOf(ring, List.of(old))) {
       if (key.indexOf(with).isPresent()) {
         throw Names.refused(
-            "%s has a share of key %s already: name a new device, or use 'countersign admin remove-device %s'"
+            "%s has a share of key %s already: name a new device, or use 'countersign device remove %s'"
                 .formatted(with, key.name(), old));
       }
       List<String> devices =
@@ -202,7 +202,7 @@ public final class Order {
     if (pending.isPresent()) {
       throw new AdminException(
           Reason.CANNOT_SUCCEED,
-          "nothing was changed: key %s has a pending order, for %d of %s. Wait for it, or run 'countersign admin reshare %s --cancel'"
+          "nothing was changed: key %s has a pending order, for %d of %s. Wait for it, or run 'countersign key reshare %s --cancel'"
               .formatted(
                   key.name(),
                   pending.get().threshold(),

@@ -100,7 +100,7 @@ public final class RemoteDevices {
     if (guarded == beats.isEmpty()) {
       throw new AdminException(
           Reason.REFUSED,
-          "%s would have %s guard, like %s: on its machine, repeat 'countersign join --device %s' %s, and use the new join request"
+          "%s would have %s guard, like %s: on its machine, repeat 'countersign ring join --device %s' %s, and use the new join request"
               .formatted(
                   name,
                   guarded ? "a" : "no",
@@ -131,7 +131,7 @@ public final class RemoteDevices {
         .forEach(request -> guards.put(request.name(), request.device().api()));
     Welcome welcome = Welcome.of(updater.session(), updater.folder()).withGuards(guards);
     new Installer(home, welcome, ring, updater::progress).updateParties(Map.of());
-    output.get().write(welcome, ring, "join", updater::progress).forEach(updater::report);
+    output.get().write(welcome, ring, "ring join", updater::progress).forEach(updater::report);
 
     List<String> untold =
         guards.keySet().stream()

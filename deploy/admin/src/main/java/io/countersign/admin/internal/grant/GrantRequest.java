@@ -54,7 +54,7 @@ public final class GrantRequest {
   private static Optional<Instant> start(String from, Duration valid, Instant now) {
     Duration longest = Duration.ofSeconds(SigningRequest.MAX_VALIDITY_SECONDS);
     if (valid.compareTo(SHORTEST) < 0 || valid.compareTo(longest) > 0) {
-      throw usage("--valid must be 5 minutes to 400 days, got " + Durations.text(valid));
+      throw usage("--valid-for must be 5 minutes to 400 days, got " + Durations.text(valid));
     }
     if (from.isEmpty()) {
       return Optional.empty();
@@ -73,7 +73,7 @@ public final class GrantRequest {
       throw usage(
           "the grant would end at "
               + end
-              + ", but must end within the next 400 days: change --from or --valid");
+              + ", but must end within the next 400 days: change --from or --valid-for");
     }
     return Optional.of(start);
   }

@@ -38,7 +38,7 @@ public record RecordComparison(int from, int to, ConfigurationDiff diff, List<St
     if (first < 0 || first > last || last > newest) {
       throw new AdminException(
           Reason.LOCAL,
-          "give record numbers from 0 to " + newest + ", the earlier first: see admin history");
+          "give record numbers from 0 to " + newest + ", the earlier first: see ring history");
     }
     Configuration before = revisions.get(first);
     Configuration after = revisions.get(last);

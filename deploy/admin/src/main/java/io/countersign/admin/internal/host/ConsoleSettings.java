@@ -25,7 +25,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of the web console of an agents' node. An empty one is left as it is.
+ * The settings of the web console of an approvers' node. An empty one is left as it is.
  *
  * @param url where browsers open it
  * @param api API addresses by coordinator

@@ -24,14 +24,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The held-key services of the agents' nodes on this machine, as their operator reaches them. */
+/**
+ * The held-key services of the approvers' nodes on this machine, as their operator reaches them.
+ */
 public final class HeldKeyNodes {
   private static final Duration START = Duration.ofSeconds(120);
   private static final int POLL_MILLIS = 200;
 
   private final RingHome here;
 
-  /** An agents' node on this machine. */
+  /** An approvers' node on this machine. */
   public record Node(NodeConfig config, Optional<NodeConfig.HeldKeys> service) {
     public String name() {
       return config.node();
@@ -47,7 +49,7 @@ public final class HeldKeyNodes {
     this.here = here;
   }
 
-  /** Returns the agents' nodes that are installed here. */
+  /** Returns the approvers' nodes that are installed here. */
   public List<Node> all() {
     return RingHome.nodes(here.folder(), here.listener()).stream()
         .filter(config -> config.role() == Role.AGENTS)
@@ -109,7 +111,7 @@ public final class HeldKeyNodes {
       }
       throw new AdminException(
           Reason.LOCAL,
-          "ring %s has no agents' node '%s' on this machine (it has %s): a local ring gets one with 'countersign admin add-node NAME --local --role agents'"
+          "ring %s has no approvers' node '%s' on this machine (it has %s): a local ring gets one with 'countersign node add NAME --local --role agents'"
               .formatted(
                   here.ring(), Name.printable(node), all().stream().map(Node::name).toList()));
     }

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 
-/** The cards that are generated for a new agents' node, in its directory of keys. */
+/** The cards that are generated for a new approvers' node, in its directory of keys. */
 public record MachineCards(Path keys) {
   /** Returns a machine's enrolment, and creates its card unless an earlier run did. */
   public EnrolmentFile enrol(String name, Instant now) throws IOException {

@@ -23,7 +23,7 @@ public record NodeEditor(RingHome here, String name) {
   /**
    * Changes the node's configuration.
    *
-   * @param card a machine's card that an agents' node is to host
+   * @param card a machine's card that an approvers' node is to host
    * @param pin the file with that card's PIN
    * @return true if a supervisor restarts the node
    */
@@ -66,7 +66,7 @@ public record NodeEditor(RingHome here, String name) {
                 () ->
                     new AdminException(
                         Reason.LOCAL,
-                        "record %s registers no machine with this card at %s: run 'countersign admin add-agent FILE.enrol --node %s' first, and let this node get that record"
+                        "record %s registers no machine with this card at %s: run 'countersign member add FILE.enrol --node %s' first, and let this node get that record"
                             .formatted(ring.sequence(), name, name)));
     String stem = "keys/" + agent + "-" + serial.substring(0, 8);
     PrivateFiles.folder(file.folder().resolve("keys"));

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param targets a heartbeat source's addresses, by device
  * @param url the JDBC URL of the shared database
  * @param password the file with the database user's password
- * @param heldKeys where an agents' node serves held keys
+ * @param heldKeys where an approvers' node serves held keys
  */
 public record NodeSettings(
     List<String> operators,

@@ -95,7 +95,8 @@ public record InboxListing(
       }
     }
     if (rehearsal) {
-      lines.add("a rehearsal waits for your card: run countersign rehearse with the same options");
+      lines.add(
+          "a rehearsal waits for your card: run countersign ring rehearse with the same options");
     }
     return lines;
   }

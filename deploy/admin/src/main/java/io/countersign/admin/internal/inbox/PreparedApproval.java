@@ -81,7 +81,7 @@ public final class PreparedApproval {
       throw new AdminException(
           Reason.REFUSED,
           "nothing is signed, because the new policy cannot be shown: ask the requester to upload"
-              + " it with 'countersign admin policy FILE'");
+              + " it with 'countersign service policy FILE'");
     }
   }
 

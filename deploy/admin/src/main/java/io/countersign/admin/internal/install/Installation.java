@@ -141,7 +141,8 @@ public final class Installation {
     String product = state.notes().get(PRODUCT);
     if (product == null) {
       throw new AdminException(
-          Reason.REFUSED, "'countersign install' did not fill this directory: name another");
+          Reason.REFUSED,
+          "'countersign release install' did not fill this directory: name another");
     }
     return product;
   }

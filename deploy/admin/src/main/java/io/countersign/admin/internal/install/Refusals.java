@@ -25,7 +25,7 @@ final class Refusals {
   static AdminException tooLarge(long limit) {
     return of(
         "it unpacks to more than the limit of " + limit + " bytes",
-        "make it smaller, unless 'countersign install --max-unpacked MIB' allows more");
+        "make it smaller, unless 'countersign release install --max-unpacked MIB' allows more");
   }
 
   static AdminException damaged(String detail) {

@@ -125,7 +125,7 @@ public record Welcome(
           file
               + " is not an intact welcome file ("
               + e.getMessage()
-              + "): get one from 'countersign admin welcome'");
+              + "): get one from 'countersign node welcome'");
     }
   }
 

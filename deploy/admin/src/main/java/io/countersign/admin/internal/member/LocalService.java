@@ -143,6 +143,7 @@ public final class LocalService {
         new ArrayList<>(
             List.of(
                 "countersign",
+                "service",
                 "do",
                 "encrypt",
                 "--from",
@@ -156,7 +157,7 @@ public final class LocalService {
       call.addAll(List.of("--ring", here.ring()));
     }
     return List.of(
-        "the service's policy is an EXAMPLE: edit %s, then run 'countersign admin policy' on it"
+        "the service's policy is an EXAMPLE: edit %s, then run 'countersign service policy' on it"
             .formatted(policyFile()),
         "its user is %s, with the password in %s"
             .formatted(ExamplePolicy.USER, passwordFile(folder)),

@@ -93,7 +93,7 @@ public record NodeAddition(
       warnings.add(
           "A device that gets its first satellite signs nothing, and no further record, until"
               + " that satellite answers. To start the satellite first, use --no-guards and then"
-              + " 'admin guard --satellites'.");
+              + " 'device guard --satellites'.");
     }
     handover.prepare(updater, home, requests, files, home, complete);
     join.provideUnwrapKey(handover.isLocal() ? Optional.of(home) : Optional.empty());

@@ -35,7 +35,7 @@ public record NodeReplacement(String file, NodeSettings settings, boolean force)
       throw new AdminException(
           Reason.REFUSED,
           "a requester cannot replace its own keys: run this as another one, which 'countersign"
-              + " admin add-requester --key swa' adds");
+              + " member add-requester --key swa' adds");
     }
     if (!force && !PartyChanges.isListed(updater.ring(), request)) {
       Handover.requireAllReachable(updater, request.name());

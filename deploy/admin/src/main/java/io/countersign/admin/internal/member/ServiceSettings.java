@@ -75,7 +75,7 @@ public record ServiceSettings(String domain, boolean test, String unwrapKey, Lis
     if (!hasKey(ring, key)) {
       throw new AdminException(
           Reason.LOCAL,
-          "ring %s has no key '%s': see 'countersign admin members'"
+          "ring %s has no key '%s': see 'countersign member list'"
               .formatted(ring.name(), Name.printable(key)));
     }
     return key;
@@ -91,7 +91,7 @@ public record ServiceSettings(String domain, boolean test, String unwrapKey, Lis
     if (ring.key(key).filter(one -> !one.deleted() && one.record().unwraps()).isEmpty()) {
       throw new AdminException(
           Reason.REFUSED,
-          "the ring has no key %s of purpose unwrap: add it with 'countersign admin add-key', or name another with --unwrap-key"
+          "the ring has no key %s of purpose unwrap: add it with 'countersign key add', or name another with --unwrap-key"
               .formatted(key));
     }
   }

@@ -32,7 +32,8 @@ public final class TrialNotice {
     }
     if (Files.notExists(file)) {
       throw new AdminException(
-          Reason.LOCAL, "there is no " + file + ": write it as docs/operate/operating.md#notifications shows");
+          Reason.LOCAL,
+          "there is no " + file + ": write it as docs/operate/operating.md#notifications shows");
     }
     NotifyConfig config = NotifyConfig.read(file);
     List<String> people =

@@ -47,7 +47,7 @@ public record DeviceRequest(List<JoinRequest> nodes, List<String> chain) {
     } catch (EvidenceException | IllegalArgumentException e) {
       throw new AdminException(
           Reason.INTEGRITY,
-          "%s is not an intact join request of a device (%s): get the file that 'countersign join --device' wrote"
+          "%s is not an intact join request of a device (%s): get the file that 'countersign ring join --device' wrote"
               .formatted(file, e.getMessage()));
     }
   }

@@ -50,7 +50,7 @@ public final class PartyChanges {
       Ring ring, JoinRequest request, String person, List<String> keys) {
     require(
         request.role() == Role.REQUESTER,
-        request.name() + " is a node: use 'countersign admin add-node'");
+        request.name() + " is a node: use 'countersign node add'");
     RingChange change = RingChange.of(ring);
     add(ring, change, request);
     AccessPolicy.Requester rights =
@@ -70,11 +70,10 @@ public final class PartyChanges {
     for (JoinRequest request : requests) {
       require(
           request.role() != Role.REQUESTER,
-          request.name() + " is a requester: use 'countersign admin add-requester'");
+          request.name() + " is a requester: use 'countersign member add-requester'");
       require(
           request.role() != Role.DEVICE && request.role() != Role.MESSAGE_SERVER,
-          request.name()
-              + " is a device or its message server: use 'countersign admin add-device'");
+          request.name() + " is a device or its message server: use 'countersign device add'");
       add(ring, change, request);
     }
     for (String device : devices) {
@@ -102,8 +101,8 @@ public final class PartyChanges {
           ring.party(request.name()).isEmpty(),
           "the ring has or had a party "
               + request.name()
-              + ": choose another name, or give it these keys with 'countersign admin"
-              + " replace-node'");
+              + ": choose another name, or give it these keys with 'countersign node"
+              + " replace'");
       change.put(request.party());
     }
   }
@@ -180,7 +179,7 @@ public final class PartyChanges {
     RingRecord.PartyEntry entry = existing(ring, name);
     require(
         !entry.role().equals(Role.DEVICE.label()),
-        "a device never gets new keys: use 'countersign admin replace-device %s --with NEW'"
+        "a device never gets new keys: use 'countersign device replace %s --with NEW'"
             .formatted(name));
     return entry;
   }

@@ -32,7 +32,7 @@ public final class ApproverChanges {
    * Where an approver serves.
    *
    * @param keys empty for the default: the keys of the class, of the machine's rules, or all
-   * @param machine present if the card is on an agents' node
+   * @param machine present if the card is on an approvers' node
    */
   public record Post(
       List<String> devices,
@@ -99,7 +99,7 @@ public final class ApproverChanges {
     if (known.isPresent() && !isEnrolled(ring, file)) {
       throw Names.refused(
           name
-              + " has another card already: use 'countersign admin replace-card', or enrol under"
+              + " has another card already: use 'countersign member replace-card', or enrol under"
               + " another name");
     }
     String node =
@@ -224,7 +224,7 @@ public final class ApproverChanges {
       change.put(entry);
     } else if (isNew) {
       throw Names.mistake(
-          "%s would approve for no key at %s: leave out that device, name one of its keys, or use 'countersign admin add-agent --no-key'"
+          "%s would approve for no key at %s: leave out that device, name one of its keys, or use 'countersign member add --no-key'"
               .formatted(entry.name(), entry.device()));
     }
   }
@@ -295,8 +295,8 @@ public final class ApproverChanges {
                   () ->
                       Names.refused(
                           name
-                              + " is a machine without rules: give it rules with 'countersign admin"
-                              + " rules', or add a person with 'countersign admin add-agent"
+                              + " is a machine without rules: give it rules with 'countersign member"
+                              + " rules', or add a person with 'countersign member add"
                               + " --revoke "
                               + name
                               + "'"))

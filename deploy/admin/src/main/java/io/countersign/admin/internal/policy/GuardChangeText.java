@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The difference between two guard policies, in the words of the options of {@code admin guard}.
+ * The difference between two guard policies, in the words of the options of {@code device guard}.
  */
 final class GuardChangeText {
   private GuardChangeText() {}

@@ -55,7 +55,7 @@ public final class Names {
           known.isEmpty()
               ? "ring "
                   + ring.name()
-                  + " has no crypto service: add one with 'countersign admin add-node'"
+                  + " has no crypto service: add one with 'countersign node add'"
               : "name one of the domains with --domain: " + listed(known));
     }
     return ring.services()
@@ -65,7 +65,7 @@ public final class Names {
 
   public static String party(Ring ring, Role role, String typed) {
     List<String> known = ring.inForce(role).stream().map(Ring.Party::name).toList();
-    return one(ring, role == Role.AGENTS ? "agents' node" : role.label(), typed, known);
+    return one(ring, role == Role.AGENTS ? "approvers' node" : role.label(), typed, known);
   }
 
   public static Ring.Agent approver(Ring ring, String typed) {

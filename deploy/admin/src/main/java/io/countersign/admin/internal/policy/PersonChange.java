@@ -7,7 +7,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 
-/** The changes of {@code admin add-agent} and {@code admin replace-card}, with their defaults. */
+/** The changes of {@code member add} and {@code member replace-card}, with their defaults. */
 public final class PersonChange {
 
   private PersonChange() {}

@@ -30,9 +30,9 @@ import java.util.Optional;
  */
 public record RoleChange(
     String name, List<String> holders, List<String> devices, List<String> keys) {
-  /** The agents' node that is to generate and hold a new role's key. */
+  /** The approvers' node that is to generate and hold a new role's key. */
   public interface KeyHolder {
-    /** Returns the node's name, or empty for the ring's only agents' node. */
+    /** Returns the node's name, or empty for the ring's only approvers' node. */
     Optional<String> node();
 
     /** Returns the address of the node's held-key service. */
@@ -154,7 +154,7 @@ public record RoleChange(
     List<String> all = ring.inForce(Role.AGENTS).stream().map(Ring.Party::name).toList();
     if (all.size() != 1) {
       throw Names.mistake(
-          "name an agents' node for the role's key with --held-at; the ring has %s, and 'countersign admin add-node' adds one"
+          "name an approvers' node for the role's key with --held-at; the ring has %s, and 'countersign node add' adds one"
               .formatted(Names.listed(all)));
     }
     return all.get(0);

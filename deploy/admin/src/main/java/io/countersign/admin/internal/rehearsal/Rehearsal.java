@@ -161,7 +161,7 @@ public final class Rehearsal {
     String name = question.party();
     if (question.asksCard()
         && ring.agent(name).orElseThrow().notAfter() < Instant.now().getEpochSecond()) {
-      return Optional.of("it has expired, which countersign admin renew --all mends");
+      return Optional.of("it has expired, which countersign ring renew --all mends");
     }
     return question.asksCard()
         ? status.agents().stream()
@@ -232,13 +232,13 @@ public final class Rehearsal {
       text = "not proved: its approvers open it only for a request or a resharing";
     } else if (state.equals(Answer.LOCKED) && unlock.equals(Custody.Storage.ARMING)) {
       state = Answer.PENDING;
-      text = "locked: run countersign unlock " + key.name() + ", then rehearse again";
+      text = "locked: run countersign key unlock " + key.name() + ", then rehearse again";
     } else {
       state = Answer.FAILED;
       text =
           (answer.detail().isEmpty() ? "it is still locked" : answer.detail())
               + "; run countersign doctor on its machine, and if the share is lost, countersign"
-              + " admin refresh "
+              + " key refresh "
               + key.name();
     }
     String share = key.name() + "/" + proof.record().family().label();
@@ -259,13 +259,13 @@ public final class Rehearsal {
       state = Finding.WRONG;
       text = "the signature does not verify: check the card and the coordinator";
     } else if (state.equals(Answer.PENDING)) {
-      text = "has not answered: ask them to run countersign rehearse --card FILE";
+      text = "has not answered: ask them to run countersign ring rehearse --card FILE";
     } else {
       state = Answer.FAILED;
       text =
           answer.detail()
               + (person ? "; " : "; run countersign doctor on its node, and ")
-              + "if the card is lost, run countersign admin replace-card";
+              + "if the card is lost, run countersign member replace-card";
     }
     String kind = person ? Finding.PERSON : "machine";
     return new Finding(kind, proof.question().party(), "", state, text);

@@ -24,7 +24,7 @@ public record LicenceKeys(String name) {
     if (keys.isEmpty()) {
       throw new AdminException(
           Reason.LOCAL,
-          "ring %s has no key %sof purpose licence: add one with 'countersign admin add-key releases --purpose licence'"
+          "ring %s has no key %sof purpose licence: add one with 'countersign key add releases --purpose licence'"
               .formatted(session.ring().name(), name.isEmpty() ? "" : name + " "));
     }
     return keys;

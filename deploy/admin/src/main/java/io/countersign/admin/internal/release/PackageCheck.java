@@ -36,8 +36,8 @@ public final class PackageCheck {
     }
     if (contents.bytes() > usual.bytes()) {
       return List.of(
-          ("warning: the package unpacks to more than the limit of %d bytes, so 'fetch --into'"
-                  + " refuses it, and 'install' needs --max-unpacked %d")
+          ("warning: the package unpacks to more than the limit of %d bytes, so 'release fetch --into'"
+                  + " refuses it, and 'release install' needs --max-unpacked %d")
               .formatted(usual.bytes(), (contents.bytes() >> 20) + 1));
     }
     return contents.notice().isEmpty() ? List.of() : List.of(contents.notice());

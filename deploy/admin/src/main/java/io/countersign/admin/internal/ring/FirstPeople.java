@@ -64,7 +64,7 @@ public record FirstPeople(boolean getsTrialCards, Optional<List<Path>> files) {
       if (session.ring().policy().people().isEmpty()) {
         throw new AdminException(
             Reason.LOCAL,
-            "ring %s exists, and its approvers are machines: choose another name with --ring, or add people with 'countersign admin add-agent'"
+            "ring %s exists, and its approvers are machines: choose another name with --ring, or add people with 'countersign member add'"
                 .formatted(session.ring().name()));
       }
     }

@@ -38,7 +38,7 @@ public record OtherMachines(
             .allMatch(key -> key.usable() >= key.threshold() || key.text().equals("deleted"));
   }
 
-  /** Returns their devices and agents' nodes that are not up. */
+  /** Returns their devices and approvers' nodes that are not up. */
   public List<String> missing(StatusView status) {
     return Stream.concat(
             status.devices().stream()

@@ -102,7 +102,7 @@ public record RingStatus(
       RecordSync.fetch(session);
     } catch (ApiException | EvidenceException | IOException e) {
       listener.progress(
-          "cannot tell whether erasing was changed after record %d (%s): run countersign admin record"
+          "cannot tell whether erasing was changed after record %d (%s): run countersign ring record"
               .formatted(session.ring().sequence(), Causes.of(e)));
     }
   }

@@ -11,7 +11,7 @@ public final class RingWarnings {
   public static Optional<String> unattended(Ring ring) {
     return ring.policy().people().isEmpty() && ring.policy().machines().isEmpty()
         ? Optional.of(
-            "the cards on the agents' nodes of ring "
+            "the cards on the approvers' nodes of ring "
                 + ring.name()
                 + " are machines that APPROVE EVERYTHING; 'countersign up --people' makes a ring of"
                 + " people")

@@ -39,7 +39,7 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
                                     ? "domain %s has no policy yet"
                                     : "the coordinator lacks the text of the policy of domain %s")
                                 .formatted(domain.name())
-                            + ": upload it with 'countersign admin policy FILE'"));
+                            + ": upload it with 'countersign service policy FILE'"));
     return new DomainPolicy(
         domain.name(), domain.policySerial(), domain.policyHash(), decoded(text));
   }
@@ -54,7 +54,7 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
     if (!next.equals(current) && policy.serial() <= current.policySerial()) {
       throw new AdminException(
           Reason.REFUSED,
-          "the file has serial %d, and domain %s already has serial %d: an older policy is never put back. Start from 'countersign admin policy --show', and raise the serial"
+          "the file has serial %d, and domain %s already has serial %d: an older policy is never put back. Start from 'countersign service policy --show', and raise the serial"
               .formatted(policy.serial(), current.name(), current.policySerial()));
     }
     Map<String, Octets> texts = new HashMap<>(Map.of(wanted.hash(), wanted.bytes()));
@@ -102,7 +102,7 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
           .forEach(
               key ->
                   warnings.add(
-                      "node %s may not sign with ring key %s: see 'countersign admin rights'"
+                      "node %s may not sign with ring key %s: see 'countersign member rights'"
                           .formatted(service.name(), key)));
     }
     return warnings;
@@ -112,7 +112,8 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
     List<Services.Domain> all = ring.services().domains();
     if (all.isEmpty()) {
       throw new AdminException(
-          Reason.LOCAL, "ring " + ring.name() + " has no crypto service: see docs/service/service.md");
+          Reason.LOCAL,
+          "ring " + ring.name() + " has no crypto service: see docs/service/service.md");
     }
     String wanted = name.orElse(all.size() == 1 ? all.get(0).name() : "");
     String names = String.join(", ", all.stream().map(Services.Domain::name).toList());

@@ -73,7 +73,7 @@ public final class SoftwareChange {
             .orElseThrow(
                 () ->
                     refused(
-                        "the record names no build: run 'countersign admin software TARBALL' first"));
+                        "the record names no build: run 'countersign ring software TARBALL' first"));
     List<String> behind =
         running.where(hash -> now.former().stream().anyMatch(build -> build.hash().equals(hash)));
     if (!behind.isEmpty() && !force) {

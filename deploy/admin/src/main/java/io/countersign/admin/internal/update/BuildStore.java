@@ -123,6 +123,6 @@ record BuildStore(Path path) {
         Reason.INTEGRITY,
         "this is not the tarball that the record names: "
             + why
-            + ". Nothing was changed; use the file that was given to 'countersign admin software'");
+            + ". Nothing was changed; use the file that was given to 'countersign ring software'");
   }
 }

@@ -75,7 +75,7 @@ public final class MachineUpdate {
               .software()
               .current()
               .orElseThrow(
-                  () -> local("the record names no build: run 'countersign admin software' first"));
+                  () -> local("the record names no build: run 'countersign ring software' first"));
       return new Result(build, update(session, nodes(folder, session.ring()), store, build));
     }
   }
@@ -94,7 +94,7 @@ public final class MachineUpdate {
       throw local(
           "only a requester can ask whether the ring can spare a node, and %s is missing: add one"
                   .formatted(folder.clientConfig())
-              + " for this machine with 'countersign node new' and 'countersign admin add-requester', without --key");
+              + " for this machine with 'countersign node new' and 'countersign member add-requester', without --key");
     }
   }
 
@@ -200,7 +200,7 @@ public final class MachineUpdate {
           .forEach(
               key ->
                   lines.add(
-                      "%s comes back with key %s LOCKED, and counts as down until 'countersign unlock'"
+                      "%s comes back with key %s LOCKED, and counts as down until 'countersign key unlock'"
                           .formatted(node.name(), key)));
     }
     return lines;

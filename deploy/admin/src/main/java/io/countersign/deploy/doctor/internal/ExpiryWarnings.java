@@ -17,7 +17,7 @@ public final class ExpiryWarnings {
   public static final Duration AHEAD = Duration.ofDays(60);
 
   /** The advice in every warning. */
-  public static final String NEXT_STEP = "run 'countersign admin renew --all'";
+  public static final String NEXT_STEP = "run 'countersign ring renew --all'";
 
   private static final int NAMES_SHOWN = 3;
 

@@ -39,7 +39,7 @@ class LockChangesTest {
     assertThat(LockChanges.reminders(before, after))
         .singleElement()
         .asString()
-        .contains("countersign unlock main");
+        .contains("countersign key unlock main");
     assertThat(LockChanges.reminders(before, before)).isEmpty();
   }
 

@@ -45,7 +45,7 @@ class RecordReadersTest {
         .hasMessageContaining("version 2, because it is large")
         .hasMessageContaining("cannot read them: agents-1. Upgrade and restart")
         .hasMessageContaining("can read them: device-2-server.")
-        .hasMessageContaining("admin formats --confirm NAME")
+        .hasMessageContaining("ring formats --confirm NAME")
         .isInstanceOfSatisfying(
             AdminException.class, e -> assertThat(e.reason()).isEqualTo(Reason.CANNOT_SUCCEED));
   }

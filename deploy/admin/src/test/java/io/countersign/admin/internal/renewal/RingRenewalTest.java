@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code admin renew} for a ring whose keys are all on other machines, and the warnings. */
+/** {@code ring renew} for a ring whose keys are all on other machines, and the warnings. */
 class RingRenewalTest {
   private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
   private static final Instant LATER =
@@ -40,7 +40,7 @@ class RingRenewalTest {
     assertThat(ExpiryWarnings.of(ring, LATER))
         .hasSize(2)
         .allMatch(warning -> warning.contains(" expired "))
-        .allMatch(warning -> warning.endsWith("run 'countersign admin renew --all'"));
+        .allMatch(warning -> warning.endsWith("run 'countersign ring renew --all'"));
     RingChange change = prepare(LATER).of(ring);
     RingRecord record = change.record(LATER);
 

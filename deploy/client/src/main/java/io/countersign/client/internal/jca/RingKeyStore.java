@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** A read-only key store whose aliases are a ring's key names. It ignores passwords and streams. */
 final class RingKeyStore extends KeyStoreSpi {
   private static final String READ_ONLY =
-      "a COUNTERSIGN key store is read-only: change keys with 'countersign admin', and certificates"
+      "a COUNTERSIGN key store is read-only: change keys with 'countersign key', and certificates"
           + " in the files of the setting 'certificates'";
 
   /** Connects to the ring. */

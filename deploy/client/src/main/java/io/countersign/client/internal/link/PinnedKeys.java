@@ -34,7 +34,8 @@ record PinnedKeys(String id, PublicKey jose, PublicKey signing, PublicKey encryp
           one(keys, KeyType.RSA, KeyUse.ENCRYPTION).toRSAKey().toPublicKey());
     } catch (ParseException | JOSEException e) {
       throw new IllegalArgumentException(
-          "a link key in the trust file is damaged: run 'countersign service trust' on it", e);
+          "a link key in the trust file is damaged: run 'countersign release trust-service' on it",
+          e);
     }
   }
 
@@ -45,7 +46,7 @@ record PinnedKeys(String id, PublicKey jose, PublicKey signing, PublicKey encryp
             .toList();
     if (found.size() != 1) {
       throw new IllegalArgumentException(
-          "the trust file needs the link keys of one service: run 'countersign service trust' on it");
+          "the trust file needs the link keys of one service: run 'countersign release trust-service' on it");
     }
     return found.get(0);
   }

@@ -43,7 +43,7 @@ public final class RingStamper implements Stamper {
     if (grant.isEmpty() && SmallestSets.of(access.ring(), name).nodes().isEmpty()) {
       throw new FormatException(
           ("people would have to approve each time stamp of key %s, and its time would be stale"
-                  + " by then: have them approve 'countersign grant --key %s' and add --grant, or"
+                  + " by then: have them approve 'countersign request grant --key %s' and add --grant, or"
                   + " give the key machines as approvers")
               .formatted(name, name));
     }

@@ -72,7 +72,7 @@ public final class TimeStampFormat implements SignatureFormat {
 
   private static FormatException onlyServed() {
     return new FormatException(
-        "a time stamp cannot wait for approval: run 'countersign timestamp serve' and query that");
+        "a time stamp cannot wait for approval: run 'countersign serve timestamp' and query that");
   }
 
   @Override

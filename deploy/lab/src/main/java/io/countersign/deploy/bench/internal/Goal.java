@@ -2,7 +2,10 @@ package io.countersign.deploy.bench.internal;
 
 import io.countersign.deploy.bench.Row;
 
-/** Every target of the benchmarks. All are ratios, and docs/operate/performance.md states the same ones. */
+/**
+ * Every target of the benchmarks. All are ratios, and docs/operate/performance.md states the same
+ * ones.
+ */
 public enum Goal {
   SIGN(Row.MOST, 0.35),
   VERIFY(Row.MOST, 0.5),

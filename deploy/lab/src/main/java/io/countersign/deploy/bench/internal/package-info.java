@@ -1,5 +1,5 @@
 /**
- * Parts of {@code countersign bench} that are not API.
+ * Parts of {@code countersign lab bench} that are not API.
  *
  * <ul>
  *   <li>{@code Goal} holds every target.

@@ -36,7 +36,7 @@ public record HeldAt(String node, String address, String tlsKey, String identity
   /**
    * Describes a service with the keys in the ring's record.
    *
-   * @throws IllegalArgumentException if the ring has no such agents' node
+   * @throws IllegalArgumentException if the ring has no such approvers' node
    */
   public static HeldAt of(Ring ring, String node, String address) {
     Ring.Party party =
@@ -45,7 +45,7 @@ public record HeldAt(String node, String address, String tlsKey, String identity
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "ring %s has no agents' node '%s': see 'countersign admin members'"
+                        "ring %s has no approvers' node '%s': see 'countersign member list'"
                             .formatted(ring.name(), Name.printable(node))));
     return new HeldAt(
         node,

@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A card whose keys are held at agents' nodes. Its file has the small card and their addresses. */
+/**
+ * A card whose keys are held at approvers' nodes. Its file has the small card and their addresses.
+ */
 public final class HeldLocation implements CardLocation {
   public static final String TYPE = "countersign-held-card";
 

@@ -56,7 +56,7 @@ public record HeldState(String node, String address, String state, int triesLeft
           case HeldAnswer.LOCKED ->
               "locked by wrong PINs: other approvers run 'countersign card unlock " + name + "'";
           case HeldAnswer.DESTROYED ->
-              "destroyed: create a new card, for 'countersign admin replace-card'";
+              "destroyed: create a new card, for 'countersign member replace-card'";
           case HeldAnswer.UNKNOWN ->
               "no copy there: its owner runs 'countersign card copy --to " + node + "'";
           case UNREACHABLE -> "the node cannot be reached: ask its operator to start it";

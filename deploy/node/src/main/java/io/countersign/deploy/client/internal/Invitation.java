@@ -22,7 +22,7 @@ public record Invitation(int v, String type, String ring, HeldAt at, String name
         file,
         TYPE,
         Invitation.class,
-        "the node's operator writes one with 'countersign node invite'");
+        "the node's operator writes one with 'countersign member invite'");
   }
 
   @Override

@@ -150,7 +150,7 @@ public record ConnectionFile(
 
   private static ConfigException unusable(Path file, String problem) {
     return new ConfigException(
-        "%s is not a usable connection file (%s): a requester writes one with 'countersign connection'"
+        "%s is not a usable connection file (%s): a requester writes one with 'countersign member connection'"
             .formatted(file, problem));
   }
 }

@@ -27,7 +27,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The console of an agents' node: its key store, and the web server in front of it. */
+/** The console of an approvers' node: its key store, and the web server in front of it. */
 public final class NodeConsole implements AutoCloseable {
   /** A node's heap is small, so larger CRLs and evidence need {@link LocalConsole}. */
   private static final int MAX_BYTES = 4 * 1024 * 1024;

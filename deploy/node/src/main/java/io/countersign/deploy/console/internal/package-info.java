@@ -1,5 +1,6 @@
 /**
- * The server side of the web console, on an agents' node and under {@code countersign console}.
+ * The server side of the web console, on an approvers' node and under {@code countersign serve
+ * console}.
  *
  * <p>{@code ConsoleRoutes} lists the routes. {@code NodeRelays} passes sealed calls to coordinators
  * and desks, each an {@code Upstream}. {@code Rendering} describes documents, records and evidence,

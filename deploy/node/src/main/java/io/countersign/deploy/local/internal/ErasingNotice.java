@@ -69,12 +69,12 @@ public final class ErasingNotice {
     if (guard.heartbeat().erases()) {
       triggers.add(
           ofSilence(guard.heartbeat())
-              + " (to turn it off: countersign admin guard --erase-after never)");
+              + " (to turn it off: countersign device guard --erase-after never)");
     }
     if (guard.eraseWhenOff()) {
       triggers.add(
           ofSatellites(guard)
-              + " (to turn it off: countersign admin guard --erase-when-off=false)");
+              + " (to turn it off: countersign device guard --erase-when-off=false)");
     }
     for (ThreatRule rule : rules) {
       if (rule.action() == ThreatRule.Action.ERASE) {

@@ -93,7 +93,7 @@ public final class PolicyReview {
       if (after.isEmpty()) {
         kind = UNSEEN;
         warnings.add(
-            "the new %s cannot be shown: the coordinator has no text with its hash. 'countersign admin policy FILE' uploads it"
+            "the new %s cannot be shown: the coordinator has no text with its hash. 'countersign service policy FILE' uploads it"
                 .formatted(policy));
         continue;
       }

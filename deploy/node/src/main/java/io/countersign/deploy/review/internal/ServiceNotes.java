@@ -33,7 +33,7 @@ final class ServiceNotes {
             DomainRoots.isDerived(services, domain)
                 ? "keep the store: it alone has imported keys, RSA keys and the keys of releases"
                 : "keep the store: it alone has the wrapped root key, so no data opens without it",
-            "a backup gives the store with 'countersign restore --store-only'"));
+            "a backup gives the store with 'countersign backup restore --store-only'"));
   }
 
   private static List<String> inForce(Configuration content, Services.Domain domain) {

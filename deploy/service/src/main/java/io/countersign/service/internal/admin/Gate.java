@@ -183,7 +183,7 @@ final class Gate {
 
   private static ServiceException lacks(Caller caller, Set<Role> roles) {
     return ServiceException.denied(
-        "%s needs the role %s: add it to 'roles' in the policy, with 'countersign admin policy'"
+        "%s needs the role %s: add it to 'roles' in the policy, with 'countersign service policy'"
             .formatted(
                 caller.name(),
                 roles.stream().map(Role::toString).collect(Collectors.joining(" or "))));

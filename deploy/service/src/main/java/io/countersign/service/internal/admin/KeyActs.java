@@ -69,7 +69,7 @@ final class KeyActs {
             .toList();
     if (approved.isEmpty()) {
       throw ServiceException.denied(
-          "the ring's record does not permit this export: run 'countersign admin export-key %s %d --to FILE'"
+          "the ring's record does not permit this export: run 'countersign service key allow-export %s %d --to FILE'"
               .formatted(label.name(), asked.version()));
     }
     if (approved.stream().map(Services.Export::recipient).distinct().count() > 1) {
@@ -100,7 +100,7 @@ final class KeyActs {
           .generatePublic(new X509EncodedKeySpec(encoded));
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw ServiceException.badRequest(
-          "the approved recipient has no EC or RSA key: run 'countersign admin export-key' again");
+          "the approved recipient has no EC or RSA key: run 'countersign service key allow-export' again");
     }
   }
 

@@ -146,7 +146,7 @@ final class Engines {
       return "";
     }
     cache.flush(member.engine);
-    return "the ring's record does not enrol it in this domain: use 'admin engine'";
+    return "the ring's record does not enrol it in this domain: use 'service engine'";
   }
 
   private boolean works(Member member) {

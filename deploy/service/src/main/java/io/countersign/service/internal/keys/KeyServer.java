@@ -250,11 +250,13 @@ public final class KeyServer implements AutoCloseable {
     }
     if (!grant.domain().equals(domain.name()) || !grant.label().equals(label.name())) {
       throw KeyException.refused(
-          "the approved export is for another domain or label: use 'admin export-key'");
+          "the approved export is for another domain or label: use 'service key allow-export'");
     }
     if (!clock.instant().isBefore(grant.until())) {
       throw KeyException.refused(
-          "the approved export ended at " + grant.until() + ": use 'admin export-key' again");
+          "the approved export ended at "
+              + grant.until()
+              + ": use 'service key allow-export' again");
     }
     History.Version version =
         histories
@@ -263,7 +265,7 @@ public final class KeyServer implements AutoCloseable {
             .orElseThrow(
                 () ->
                     KeyException.refused(
-                        "label %s has no version %d: see 'service keys'"
+                        "label %s has no version %d: see 'service key list'"
                             .formatted(label.name(), grant.version())));
     try (Material key = rollover.unwrap(version)) {
       String jwe = Transfer.export(version, key, grant.recipient());

@@ -177,7 +177,7 @@ public final class Catalogue {
             .sorted(Comparator.comparing((String jws) -> Statement.unverified(jws).version()))
             .toList();
     String latest = stored(LATEST).orElse("");
-    String why = "none is published for this terminal: run 'countersign service publish'";
+    String why = "none is published for this terminal: run 'countersign release publish'";
     for (int i = candidates.size() - 1; i >= 0; i--) {
       try {
         Licence licence = Licences.verify(candidates.get(i), trust, serial, now);

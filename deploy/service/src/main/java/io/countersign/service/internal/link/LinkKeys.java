@@ -60,7 +60,7 @@ public final class LinkKeys {
                     new ServiceException(
                         409,
                         "no-link-keys",
-                        "the service has no link keys yet: run 'countersign service trust'"));
+                        "the service has no link keys yet: run 'countersign release trust-service'"));
     try {
       return new LinkKeys(JWKSet.parse(new String(row.value().toByteArray(), UTF_8)).getKeys());
     } catch (ParseException e) {

@@ -69,12 +69,12 @@ final class PolicyInForce {
   String whyNone() {
     Services.Domain domain = recorded.get();
     if (domain.policyHash().isEmpty()) {
-      return "the domain has no policy: set one with 'countersign admin policy FILE'";
+      return "the domain has no policy: set one with 'countersign service policy FILE'";
     }
     return invalid.isOf(domain)
         ? "policy %d is not valid: see the service's log, and set a corrected one"
             .formatted(domain.policySerial())
-        : "the text of policy %d has not arrived: if this lasts, repeat 'countersign admin policy'"
+        : "the text of policy %d has not arrived: if this lasts, repeat 'countersign service policy'"
             .formatted(domain.policySerial());
   }
 

@@ -98,7 +98,7 @@ public final class Policy {
                         + caller.name()
                         + " "
                         + sentence
-                        + ": the policy's owner can see why with 'countersign policy explain'"));
+                        + ": the policy's owner can see why with 'countersign service policy explain'"));
   }
 
   /** Returns the terms of a call, or nothing if it is denied. */

@@ -4,7 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.internal.help.CommandTable.Row;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +67,56 @@ class CommandTreeTest {
   })
   void aNewSubcommandDoesNotCaptureAnArgument(String line, String command) {
     assertThat(reached(line).getCommandSpec().qualifiedName()).isEqualTo(command);
+  }
+
+  @Test
+  void messagesAndTheManualNameOnlyCurrentCommands() throws IOException {
+    CommandLine root = CountersignCommand.commandLine();
+    Pattern mention = Pattern.compile("(?m)(?:['`]|: |^ *)countersign ([a-z][a-z0-9 -]*)");
+    Set<String> named = new TreeSet<>();
+    for (String place :
+        List.of(
+            "docs",
+            "cli/src/main",
+            "admin/src/main",
+            "client/src/main",
+            "node/src/main",
+            "service/src/main",
+            "../coordinator/src/main",
+            "../signing-device/src/main",
+            "../protocol/src/main",
+            "../authorizing-agent/src/main")) {
+      try (Stream<Path> files = Files.walk(Path.of(place))) {
+        for (Path file :
+            files.filter(path -> path.toString().matches(".*\\.(java|js|md|yml)")).toList()) {
+          mention
+              .matcher(Files.readString(file))
+              .results()
+              .forEach(found -> named.add(found.group(1).strip()));
+        }
+      }
+    }
+
+    assertThat(named)
+        .contains("member revoke")
+        .filteredOn(line -> !isCurrent(root, List.of(line.split(" +", -1))))
+        .isEmpty();
+  }
+
+  private static boolean isCurrent(CommandLine root, List<String> words) {
+    CommandLine command = root;
+    for (String word : words) {
+      if (!command.getSubcommands().containsKey(word)) {
+        return word.startsWith("-")
+            || command.getSubcommands().isEmpty()
+            || command.getCommand() instanceof Callable;
+      }
+      command = command.getSubcommands().get(word);
+      if (command.getCommandSpec().usageMessage().footer().length > 0) {
+        return false; // An alias, whose footer names the new spelling.
+      }
+    }
+    return true;
   }
 
   private static CommandLine reached(String line) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin add-key}: adds keys to a running ring. */
+/** {@code countersign key add}: adds keys to a running ring. */
 @Command(
     name = "add",
     description = {
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "The devices receive their shares in a ceremony while they run. The admin key (swa)"
           + " then signs a configuration record that lists the new keys. See"
           + " docs/administer/administration.md.",
-      "Example: countersign admin add-key keys.conf",
+      "Example: countersign key add keys.conf",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -123,7 +123,7 @@ final class AddKeyCommand implements Callable<Integer> {
     Console.say(
         "the devices have their shares. If this command stops before the keys are added, resume"
             + " with "
-            + Shell.line("countersign", "admin", "add-key", transcript.toString())
+            + Shell.line("countersign", "key", "add", transcript.toString())
             + unlock.mode().map(mode -> " --unlock " + mode).orElse(""));
   }
 }

@@ -13,14 +13,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin export-key}: permits the export of one data key to one recipient. */
+/**
+ * {@code countersign service key allow-export}: permits the export of one data key to one
+ * recipient.
+ */
 @Command(
     name = "allow-export",
     description = {
       "Permit the export of a data key of the crypto service.",
       "The label must be exportable in the policy. Once the record is active, 'countersign service"
-          + " export' gives the key, encrypted to the recipient. Ring keys are never exported.",
-      "Example: countersign admin export-key partner-invoices 1 --to partner.pem",
+          + " key export' gives the key, encrypted to the recipient. Ring keys are never exported.",
+      "Example: countersign service key allow-export partner-invoices 1 --to partner.pem",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
     name = "extend",
     description = {
       "Extend the validity of approvers' cards.",
-      "This also works after they have expired. 'admin renew --all' extends TLS"
+      "This also works after they have expired. 'ring renew --all' extends TLS"
           + " certificates too.",
       ChangeOptions.EXITS
     },

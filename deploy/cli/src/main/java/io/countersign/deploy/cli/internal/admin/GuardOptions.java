@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code admin guard}. A setting that is not given keeps its value. */
+/** The options of {@code device guard}. A setting that is not given keeps its value. */
 public final class GuardOptions {
 
   @Option(

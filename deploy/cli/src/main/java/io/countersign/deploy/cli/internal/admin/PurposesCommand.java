@@ -14,14 +14,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin purposes}: changes what a key may sign. */
+/** {@code countersign key purposes}: changes what a key may sign. */
 @Command(
     name = "purposes",
     description = {
       "Change what a key may sign.",
       "The public key and the shares stay the same. The key's own approvers must agree"
           + " first, then those of the admin key. See docs/administer/keys.md.",
-      "Example: countersign admin purposes ca x509 crl",
+      "Example: countersign key purposes ca x509 crl",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin renew}: renews TLS certificates and cards. */
+/** {@code countersign ring renew}: renews TLS certificates and cards. */
 @Command(
     name = "renew",
     description = {

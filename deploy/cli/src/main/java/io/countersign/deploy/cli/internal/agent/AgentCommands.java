@@ -16,12 +16,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign agent}: the accounts of the web consoles on this machine. */
+/** {@code countersign member account}: the accounts of the web consoles on this machine. */
 @Command(
     name = "account",
     description = {
       "Manage the people who use the web console.",
-      "Run these commands on the machine of the agents' node that serves the console. See"
+      "Run these commands on the machine of the approvers' node that serves the console. See"
           + " docs/approve/approving.md#the-web-console."
     },
     subcommands = {
@@ -38,7 +38,7 @@ public final class AgentCommands {
       name = "list",
       description = {
         "List the console's accounts, and what each waits for.",
-        "Example: countersign agent list",
+        "Example: countersign member account list",
         "Exit codes: 0 listed; 1 usage or local error."
       },
       mixinStandardHelpOptions = true)
@@ -51,7 +51,8 @@ public final class AgentCommands {
       if (options.json()) {
         Console.json(Map.of("accounts", accounts.stream().map(Account::view).toList()));
       } else if (accounts.isEmpty()) {
-        Console.say("nobody has enrolled here: start with 'countersign agent invite NAME'");
+        Console.say(
+            "nobody has enrolled here: start with 'countersign member account invite NAME'");
       } else {
         accounts.forEach(account -> Console.print(account.line()));
       }
@@ -63,9 +64,9 @@ public final class AgentCommands {
       name = "erase",
       description = {
         "Erase a person's stored key and second factors.",
-        "It also ends their open invitations. It changes no record: use 'countersign admin"
+        "It also ends their open invitations. It changes no record: use 'countersign member"
             + " revoke' for that, which erases the account too.",
-        "Example: countersign agent erase uma",
+        "Example: countersign member account erase uma",
         "Exit codes: 0 erased; 1 usage or local error."
       },
       mixinStandardHelpOptions = true)
@@ -97,7 +98,7 @@ public final class AgentCommands {
       for (ConsoleNodes.Node at : erased) {
         if (at.ring().servedAt(at.name()).contains(name)) {
           Console.say(
-              "the record still lists the key: invite %s again, or run 'countersign admin revoke %s'"
+              "the record still lists the key: invite %s again, or run 'countersign member revoke %s'"
                   .formatted(name, name));
         }
       }

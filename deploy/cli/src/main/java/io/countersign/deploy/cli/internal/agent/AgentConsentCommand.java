@@ -27,14 +27,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign agent consent}: releases a registration, and leads on to the record. */
+/**
+ * {@code countersign member account consent}: releases a registration, and leads on to the record.
+ */
 @Command(
     name = "consent",
     description = {
       "Release an enrolment with the person's consent phrase.",
       "It reads the phrase from standard input, and writes NAME.enrol or proposes the record. Run"
           + " it again after the person has made a new key pair; that needs no phrase.",
-      "Example: countersign agent consent uma --propose",
+      "Example: countersign member account consent uma --propose",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -132,13 +134,12 @@ final class AgentConsentCommand implements Callable<Integer> {
     }
     Console.say("wrote " + file);
     Console.say(
-        "%s counts once a record lists the key. Next: countersign admin %s"
+        "%s counts once a record lists the key. Next: countersign member %s"
             .formatted(
                 name,
                 account.ring().agent(name).isPresent()
                     ? Shell.line("replace-card", file.toString())
-                    : Shell.line(
-                        "add-agent", file.toString(), "--device", account.entry().device())));
+                    : Shell.line("add", file.toString(), "--device", account.entry().device())));
     return ExitCode.DONE.code();
   }
 }

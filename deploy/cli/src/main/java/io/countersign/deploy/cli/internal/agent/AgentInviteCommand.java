@@ -20,15 +20,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign agent invite}: prints a one-time link to a node's web console. */
+/** {@code countersign member account invite}: prints a one-time link to a node's web console. */
 @Command(
     name = "invite",
     description = {
       "Print a one-time link to enrol in a browser.",
       "In a local ring, it switches a node's console on. If no node may serve the person, it"
           + " first proposes a record that adds one.",
-      "Example: countersign agent invite uma --device amber",
-      "Example: countersign agent invite audit --viewer",
+      "Example: countersign member account invite uma --device amber",
+      "Example: countersign member account invite audit --viewer",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -51,7 +51,7 @@ final class AgentInviteCommand implements Callable<Integer> {
   @Option(
       names = "--node",
       paramLabel = "NODE",
-      description = "The agents' node that serves the console (default: a suitable one here).")
+      description = "The approvers' node that serves the console (default: a suitable one here).")
   private Optional<String> node = Optional.empty();
 
   @Override
@@ -69,7 +69,7 @@ final class AgentInviteCommand implements Callable<Integer> {
     ConsoleChoice choice = ConsoleChoice.of(nodes, name, device, node);
     String host = choice.node();
     if (choice.isNew()) {
-      Console.say("no agents' node here may serve " + name + ", so the ring gets " + host);
+      Console.say("no approvers' node here may serve " + name + ", so the ring gets " + host);
       int exit = FailureHandler.exit(nodes.add(host, change.settings()).outcome()).code();
       if (exit != ExitCode.DONE.code()) {
         if (options.json()) {
@@ -86,11 +86,11 @@ final class AgentInviteCommand implements Callable<Integer> {
       Console.print(link);
     }
     Console.say(
-        "give this link to %s privately; it works once, until %s. When they tell you their consent phrase, run: countersign agent consent %s"
+        "give this link to %s privately; it works once, until %s. When they tell you their consent phrase, run: countersign member account consent %s"
             .formatted(name, until, name));
     if (at.isSelfSigned()) {
       Console.say(
-          "browsers warn of this node's self-signed certificate, and may refuse passkeys. On this machine, run 'countersign console --node %s', and put its address before the link's '#'"
+          "browsers warn of this node's self-signed certificate, and may refuse passkeys. On this machine, run 'countersign serve console --node %s', and put its address before the link's '#'"
               .formatted(host));
     }
     return ExitCode.DONE.code();

@@ -37,7 +37,9 @@ final class ReleaseCommand implements Callable<Integer> {
   @Mixin private CardOptions card = new CardOptions();
   @Mixin private Words words = new Words();
 
-  @Parameters(paramLabel = "REQUEST", description = "The request that 'countersign restore' wrote.")
+  @Parameters(
+      paramLabel = "REQUEST",
+      description = "The request that 'countersign backup restore' wrote.")
   private Path file = Path.of("");
 
   @Option(

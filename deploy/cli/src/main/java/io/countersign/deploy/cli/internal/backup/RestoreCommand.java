@@ -28,13 +28,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign restore}: brings parties back from their backups. */
+/** {@code countersign backup restore}: brings parties back from their backups. */
 @Command(
     name = "restore",
     description = {
       "Restore devices and other parties from their backups.",
-      "Give the cards of the custodians who are present. Without cards, it writes a request that they answer with 'backup release'; then repeat it with their answers. A restored device signs only configuration records until one lists the restore. In a running local ring this command has that record signed; elsewhere, start the node and run 'restore confirm'.",
-      "Example: countersign restore amber-*.backup --card ada.card --card ben.card",
+      "Give the cards of the custodians who are present. Without cards, it writes a request that they answer with 'backup release'; then repeat it with their answers. A restored device signs only configuration records until one lists the restore. In a running local ring this command has that record signed; elsewhere, start the node and run 'backup restore confirm'.",
+      "Example: countersign backup restore amber-*.backup --card ada.card --card ben.card",
       "Exit codes: 0 done; 1 local error; 2 coordinator unreachable; 3 stale, foreign or refused; 4 waiting for pieces, a start or approval; 5 cannot succeed at present; 6 damaged."
     },
     mixinStandardHelpOptions = true)
@@ -152,7 +152,7 @@ public final class RestoreCommand implements Callable<Integer> {
       @Parameters(
               arity = "0..*",
               paramLabel = "TICKET",
-              description = "As 'restore' printed it (default: those of this machine).")
+              description = "As 'backup restore' printed it (default: those of this machine).")
           @Nullable List<String> given)
       throws IOException, InterruptedException {
     return signing.sign(

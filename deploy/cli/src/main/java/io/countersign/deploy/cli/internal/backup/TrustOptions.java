@@ -20,7 +20,7 @@ final class TrustOptions {
       names = "--welcome",
       paramLabel = "FILE",
       description =
-          "A file of 'admin welcome' with the ring's latest records, for a machine without a requester.")
+          "A file of 'node welcome' with the ring's latest records, for a machine without a requester.")
   private Optional<Path> welcome = Optional.empty();
 
   @Option(

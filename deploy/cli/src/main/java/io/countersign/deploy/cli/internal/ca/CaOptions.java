@@ -37,7 +37,7 @@ final class CaOptions {
               || policy.custody().unlock(key).equals(Custody.Storage.REQUEST)
           ? Optional.empty()
           : Optional.of(
-              "recommended for a root key, so that its shares open only with their approvers' cards: countersign admin key-settings %s --unlock request"
+              "recommended for a root key, so that its shares open only with their approvers' cards: countersign key settings %s --unlock request"
                   .formatted(key));
     }
   }

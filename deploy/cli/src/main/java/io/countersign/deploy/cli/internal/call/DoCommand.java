@@ -33,14 +33,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign do}. */
+/** {@code countersign service do}. */
 @Command(
     name = "do",
     description = {
       "Have the crypto service encrypt, sign or check a file.",
       "Say what, from whom and to whom; the service's policy chooses the key and the mechanism."
           + " Sender and recipient use the same --from and --to.",
-      "Example: countersign do encrypt --from billing --to archive --type invoice FILE",
+      "Example: countersign service do encrypt --from billing --to archive --type invoice FILE",
       "Exit codes: 0 done, or valid; 1 local error or bad input; 2 service unreachable, sealed or"
           + " stopped; 3 logon or call refused; 4 the ring has not signed yet; 6 decryption failed;"
           + " 10 not valid."

@@ -128,7 +128,7 @@ public final class CardCommands {
               paramLabel = "NODE",
               defaultValue = "",
               description =
-                  "Have this agents' node generate and hold the keys. The card is then a small file"
+                  "Have this approvers' node generate and hold the keys. The card is then a small file"
                       + " (default: NAME.card).")
           String node,
       @Mixin HeldOptions held)

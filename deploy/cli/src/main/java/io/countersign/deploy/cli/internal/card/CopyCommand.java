@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
     description = {
       "Give another node its own copy of your held key.",
       "The card then works while either node runs. The ring must allow it first, with 'countersign"
-          + " admin allow-copy'.",
+          + " card allow-copy'.",
       "Example: countersign card copy --to vault-2 --card ada.card",
       "Exit codes: 0 copied; 1 local error; 2 a node is unreachable; 3 the ring does not allow it."
     },
@@ -33,7 +33,7 @@ final class CopyCommand implements Callable<Integer> {
       names = "--to",
       required = true,
       paramLabel = "NODE",
-      description = "The agents' node that gets the copy.")
+      description = "The approvers' node that gets the copy.")
   private String node = "";
 
   @Override

@@ -48,7 +48,7 @@ final class DestroyCommand implements Callable<Integer> {
     if (here.isEmpty()) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "no node of ring %s on this machine holds keys: run this where the node is, or use 'countersign admin revoke %s'"
+          "no node of ring %s on this machine holds keys: run this where the node is, or use 'countersign member revoke %s'"
               .formatted(options.ring(), name));
     }
     confirmation.require(
@@ -82,7 +82,7 @@ final class DestroyCommand implements Callable<Integer> {
       Console.say("run this also on the machines of: " + String.join(", ", left));
     }
     Console.say(
-        "the ring still lists the card: run 'countersign admin replace-card' or 'countersign admin"
+        "the ring still lists the card: run 'countersign member replace-card' or 'countersign member"
             + " revoke'");
   }
 }

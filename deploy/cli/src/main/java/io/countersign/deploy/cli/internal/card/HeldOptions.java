@@ -21,7 +21,7 @@ public final class HeldOptions {
       names = "--invitation",
       paramLabel = "FILE",
       description =
-          "The file from the node operator's 'countersign node invite'. A node on this machine needs"
+          "The file from the node operator's 'countersign member invite'. A node on this machine needs"
               + " none.")
   private Optional<Path> file = Optional.empty();
 
@@ -46,7 +46,7 @@ public final class HeldOptions {
     if (options.folder().nodeNames().isEmpty()) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "node %s is not on this machine: have its operator run 'countersign node invite NODE %s', and name that file with --invitation"
+          "node %s is not on this machine: have its operator run 'countersign member invite NODE %s', and name that file with --invitation"
               .formatted(Name.printable(node), name));
     }
     return new HeldKeyNodes(options.parties())

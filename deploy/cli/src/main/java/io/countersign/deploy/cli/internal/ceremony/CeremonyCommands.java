@@ -41,13 +41,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign ceremony}: the commands that create a ring from a reviewed description. */
+/**
+ * {@code countersign ring ceremony}: the commands that create a ring from a reviewed description.
+ */
 @Command(
     name = "ceremony",
     description = {
       "Create a ring from a reviewed plan, with a transcript.",
       "Anyone can verify the transcript afterwards. See docs/setup/ceremony.md.",
-      "Example: countersign ceremony plan ring.conf"
+      "Example: countersign ring ceremony plan ring.conf"
     },
     mixinStandardHelpOptions = true,
     subcommands = {
@@ -86,7 +88,7 @@ public final class CeremonyCommands {
         "The relay forwards messages and keeps the transcript. It learns no secret and"
             + " cannot alter a message, but it can abort the ceremony. If the plan names a"
             + " temporary administrator, give their --card.",
-        "Example: countersign ceremony table ring.plan --listen 0.0.0.0:7400"
+        "Example: countersign ring ceremony table ring.plan --listen 0.0.0.0:7400"
       },
       mixinStandardHelpOptions = true)
   int table(
@@ -188,7 +190,7 @@ public final class CeremonyCommands {
         ended
             ? "the ceremony of ring " + options.ring() + " is aborted"
             : "the ceremony continues, because its relay is not running here: abort it there, or"
-                + " start the relay again with 'countersign ceremony table', which then notifies"
+                + " start the relay again with 'countersign ring ceremony table', which then notifies"
                 + " all parties");
     return ExitCode.DONE.code();
   }
@@ -212,7 +214,8 @@ public final class CeremonyCommands {
     String task = input.readLine();
     if (task == null) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "no task on standard input: only 'countersign join' runs this command");
+          ExitCode.LOCAL,
+          "no task on standard input: only 'countersign ring join' runs this command");
     }
     StdinWatcher.haltAtEnd(input);
     SecretProcess.protect().forEach(warning -> Console.say("warning: " + warning));

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code countersign ceremony rehearse}: runs a ceremony with throwaway keys and tests the
+ * {@code countersign ring ceremony rehearse}: runs a ceremony with throwaway keys and tests the
  * resulting ring.
  */
 @Command(
@@ -30,13 +30,15 @@ import picocli.CommandLine.Parameters;
       "Test a plan on this machine with throwaway keys.",
       "After the ceremony, every signer set signs with each key in each of its modes, and"
           + " every card approves. Nothing is kept.",
-      "Example: countersign ceremony rehearse ring.conf",
+      "Example: countersign ring ceremony rehearse ring.conf",
       "Exit codes: 0 everything signed; 1 usage or local error; 6 something failed and is"
           + " named."
     },
     mixinStandardHelpOptions = true)
 final class CeremonyRehearseCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE", description = "A ring file or a plan; see docs/setup/ceremony.md.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "A ring file or a plan; see docs/setup/ceremony.md.")
   private Path file = Path.of("");
 
   @Option(

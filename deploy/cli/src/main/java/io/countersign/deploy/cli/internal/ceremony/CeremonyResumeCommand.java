@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign ceremony resume}: resumes an interrupted ceremony on this machine. */
+/** {@code countersign ring ceremony resume}: resumes an interrupted ceremony on this machine. */
 @Command(
     name = "resume",
     description = {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign ceremony run}: runs a ceremony with all parties on this machine. */
+/** {@code countersign ring ceremony run}: runs a ceremony with all parties on this machine. */
 @Command(
     name = "run",
     description = {
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
       "The relay and the parties run in separate processes. After an interruption, run"
           + " the same command to resume. Then start the ring with 'countersign up --home DIR"
           + " --ring NAME'. If the file names a temporary administrator, give their --card.",
-      "Example: countersign ceremony run ring.conf --home DIR --card ada.card",
+      "Example: countersign ring ceremony run ring.conf --home DIR --card ada.card",
       "Exit codes: 0 the ring was created; 1 usage or local error; 3 a person stopped it;"
           + " 6 a party violated the protocol and is named."
     },

@@ -27,13 +27,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign ceremony verify}: verifies a transcript offline. */
+/** {@code countersign ring ceremony verify}: verifies a transcript offline. */
 @Command(
     name = "verify",
     description = {
       "Verify a ceremony's transcript and list what it proves.",
       "The command needs nothing but the file.",
-      "Example: countersign ceremony verify ceremonies/harbour-1a2b3c4d/transcript",
+      "Example: countersign ring ceremony verify ceremonies/harbour-1a2b3c4d/transcript",
       "Exit codes: 0 valid and complete; 1 usage or local error; 5 valid, but the"
           + " ceremony did not complete; 6 the transcript was altered."
     },

@@ -42,8 +42,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code countersign join}: takes part in a ceremony from a party's own machine, or brings a new
- * device into a running ring.
+ * {@code countersign ring join}: takes part in a ceremony from a party's own machine, or brings a
+ * new device into a running ring.
  */
 @Command(
     name = "join",
@@ -52,14 +52,14 @@ import picocli.CommandLine.Parameters;
       "In a ceremony, the command generates the party's keys here, shows the roster's fingerprint for"
           + " confirmation, and runs until the ring is created. After an interruption, run the"
           + " same command to resume.",
-      "Where the Debian package is installed, 'sudo countersign join' installs a node as the"
+      "Where the Debian package is installed, 'sudo countersign ring join' installs a node as the"
           + " user countersign, where the systemd unit countersign@NAME looks for it.",
       "A new device of a running ring runs it twice: with --device, which writes a join request"
-          + " for 'admin add-device' or 'admin replace-device', and then with the welcome file"
+          + " for 'device add' or 'device replace', and then with the welcome file"
           + " that the administrator returns. See docs/administer/devices.md.",
-      "Example: countersign join --plan HASH --seat amber --table 192.0.2.7:7400",
-      "Example: countersign join --device garnet --address host7.example.org:7100",
-      "Example: countersign join garnet.welcome --fingerprint HEX",
+      "Example: countersign ring join --plan HASH --seat amber --table 192.0.2.7:7400",
+      "Example: countersign ring join --device garnet --address host7.example.org:7100",
+      "Example: countersign ring join garnet.welcome --fingerprint HEX",
       "Exit codes: 0 the party is installed; 1 usage or local error; 3 a person stopped"
           + " the ceremony; 6 a party violated the protocol and is named, or the welcome file is damaged or"
           + " of another ring."
@@ -84,7 +84,7 @@ public final class JoinCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "PLAN",
       description =
-          "The plan that 'countersign ceremony plan FILE --output PLAN' wrote for all;"
+          "The plan that 'countersign ring ceremony plan FILE --output PLAN' wrote for all;"
               + " or a new device's welcome file.")
   private Optional<Path> file = Optional.empty();
 
@@ -105,7 +105,7 @@ public final class JoinCommand implements Callable<Integer> {
   @Option(
       names = "--table",
       paramLabel = "HOST:PORT",
-      description = "Address of the relay ('countersign ceremony table').")
+      description = "Address of the relay ('countersign ring ceremony table').")
   private String table = "";
 
   @Option(

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign admin formats}: the record format version that each node reads. */
+/** {@code countersign ring formats}: the record format version that each node reads. */
 @Command(
     name = "formats",
     description = {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign console}: serves the web console on loopback until it is stopped. */
+/** {@code countersign serve console}: serves the web console on loopback until it is stopped. */
 @Command(
     name = "console",
     description = {
@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
       "The page comes from this machine, so you need not trust the node that stores your wrapped"
           + " key with the page's code. Only this machine can open it. Sign in with a TOTP code:"
           + " passkeys work only at the node's own address. Stop it with Ctrl-C.",
-      "Example: countersign console --node https://approve.example.com",
+      "Example: countersign serve console --node https://approve.example.com",
       "Exit codes: 1 usage or local error; 2 the node cannot be reached or serves no console."
     },
     mixinStandardHelpOptions = true)
@@ -39,7 +39,7 @@ public final class ConsoleCommand implements Callable<Integer> {
       names = "--node",
       paramLabel = "URL|NAME",
       description =
-          "The console's URL, or an agents' node on this machine (default: the only one here that"
+          "The console's URL, or an approvers' node on this machine (default: the only one here that"
               + " serves a console).")
   private String node = "";
 

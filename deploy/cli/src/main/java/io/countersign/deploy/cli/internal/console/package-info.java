@@ -1,4 +1,4 @@
-/** {@code countersign console}: the web console, served from one's own installation. */
+/** {@code countersign serve console}: the web console, served from one's own installation. */
 @NullMarked
 package io.countersign.deploy.cli.internal.console;
 

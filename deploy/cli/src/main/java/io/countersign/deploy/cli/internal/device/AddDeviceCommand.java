@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin add-device}: further devices, with shares of existing keys. */
+/** {@code countersign device add}: further devices, with shares of existing keys. */
 @Command(
     name = "add",
     description = {
@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
       "In a local ring the command creates and starts them, with a guard, a message server and"
           + " machine approvers if the other devices have those. For a device on another"
           + " machine it writes a welcome file, and then waits for the device. See docs/administer/devices.md.",
-      "Example: countersign admin add-device dolomite emerald --threshold 3",
-      "Example: countersign admin add-device garnet.join --approvers ada,ben",
+      "Example: countersign device add dolomite emerald --threshold 3",
+      "Example: countersign device add garnet.join --approvers ada,ben",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -38,7 +38,7 @@ public final class AddDeviceCommand implements Callable<Integer> {
       paramLabel = "NAME",
       arity = "1..*",
       description =
-          "The new devices: names in a local ring, or else the files that 'countersign join --device' wrote.")
+          "The new devices: names in a local ring, or else the files that 'countersign ring join --device' wrote.")
   private List<String> named = List.of();
 
   @Option(

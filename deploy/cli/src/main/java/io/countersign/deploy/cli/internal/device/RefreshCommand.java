@@ -16,15 +16,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin refresh}: new shares for the same devices, now or on a schedule. */
+/** {@code countersign key refresh}: new shares for the same devices, now or on a schedule. */
 @Command(
     name = "refresh",
     description = {
       "Replace the shares of a key, now or on a schedule.",
       "The public key, threshold and devices stay. Old shares are destroyed, and copies of them do"
           + " not combine with new ones. See docs/administer/devices.md.",
-      "Example: countersign admin refresh main",
-      "Example: countersign admin refresh --all --every 90d",
+      "Example: countersign key refresh main",
+      "Example: countersign key refresh --all --every 90d",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -14,14 +14,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin remove-device}: reshares a device's keys without it, and revokes it. */
+/** {@code countersign device remove}: reshares a device's keys without it, and revokes it. */
 @Command(
     name = "remove",
     description = {
       "Remove signing devices, and make their shares useless.",
       "Their keys are reshared among the other devices, and then they are revoked. In a local ring"
           + " the command also stops them and destroys their files, except the logs.",
-      "Example: countersign admin remove-device emerald",
+      "Example: countersign device remove emerald",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin replace-device}: a new device in the place of an old one. */
+/** {@code countersign device replace}: a new device in the place of an old one. */
 @Command(
     name = "replace",
     description = {
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
       "The new device gets a share of each of its keys, the admin key included, and the old one is"
           + " revoked. The old device is not needed while enough others work. In a local ring the"
           + " command creates and starts the new one; for another machine it writes a welcome file.",
-      "Example: countersign admin replace-device amber --with garnet",
+      "Example: countersign device replace amber --with garnet",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -38,7 +38,7 @@ public final class ReplaceDeviceCommand implements Callable<Integer> {
       required = true,
       paramLabel = "NEW",
       description =
-          "The new device: a name in a local ring, or else the file that 'countersign join --device' wrote.")
+          "The new device: a name in a local ring, or else the file that 'countersign ring join --device' wrote.")
   private String typed = "";
 
   @Option(names = "--revoke-now", description = RemoveDeviceCommand.REVOKE_NOW)

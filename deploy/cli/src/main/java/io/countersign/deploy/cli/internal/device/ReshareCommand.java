@@ -14,14 +14,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin reshare}: another threshold or other devices for a key. */
+/** {@code countersign key reshare}: another threshold or other devices for a key. */
 @Command(
     name = "reshare",
     description = {
       "Give a key another threshold or other devices.",
       "The public key stays, and the key is never brought together. Signing goes on meanwhile. A"
           + " device that is left out stays in the ring. See docs/administer/devices.md.",
-      "Example: countersign admin reshare main --threshold 2 --devices amber,basalt,cobalt",
+      "Example: countersign key reshare main --threshold 2 --devices amber,basalt,cobalt",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -57,7 +57,7 @@ public final class ReshareCommand implements Callable<Integer> {
     if (cancel != (threshold.isEmpty() && devices.isEmpty())) {
       throw Names.mistake(
           "give --threshold, --devices or both; or --cancel alone. For new shares and no other"
-              + " change, run 'countersign admin refresh'");
+              + " change, run 'countersign key refresh'");
     }
     try (RingUpdater updater = change.open(options)) {
       DeviceChanges changes = new DeviceChanges(updater, options.home(), holders.settings());

@@ -23,7 +23,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign grant}: asks the approvers to let this requester sign alone for a while. */
+/**
+ * {@code countersign request grant}: asks the approvers to let this requester sign alone for a
+ * while.
+ */
 @Command(
     name = "grant",
     description = {
@@ -31,7 +34,7 @@ import picocli.CommandLine.Option;
       "A grant covers a number of documents, for one key and a time. Approvers decide on it as on"
           + " any request, and do not see the documents. Use it with 'countersign sign FILE"
           + " --grant'. Repeating the command resumes a grant that still waits.",
-      "Example: countersign grant --key main --count 20 --valid 2h",
+      "Example: countersign request grant --key main --count 20 --valid-for 2h",
       "Exit codes: 0 approved (the id is printed); 1 local error; 2 remote error; 3 refused; 4"
           + " pending (the id is printed; repeat the command later); 5 cannot succeed at present."
     },

@@ -14,14 +14,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign grant end}. */
+/** {@code countersign request grant end}. */
 @Command(
     name = "end",
     description = {
       "End a grant of this requester.",
       "The devices are told too, and sign nothing more under it. An approver ends a grant with"
           + " 'countersign refuse'.",
-      "Example: countersign grant end ID",
+      "Example: countersign request grant end ID",
       "Exit codes: 0 it has ended; 1 local error; 2 coordinator unreachable or no such request; 3"
           + " the request is not a grant."
     },

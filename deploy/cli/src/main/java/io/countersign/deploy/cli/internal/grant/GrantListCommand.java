@@ -11,12 +11,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code countersign grant list}. */
+/** {@code countersign request grant list}. */
 @Command(
     name = "list",
     description = {
       "List this requester's grants that have not ended.",
-      "Example: countersign grant list",
+      "Example: countersign request grant list",
       "Exit codes: 0 listed; 1 local error; 2 remote error."
     },
     mixinStandardHelpOptions = true)

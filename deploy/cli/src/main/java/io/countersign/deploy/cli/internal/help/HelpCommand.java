@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 /** {@code countersign help}. Unlike picocli's own help command, it accepts nested commands. */
 @Command(
     name = "help",
-    description = {"Show the help of a command.", "Example: countersign help admin revoke"},
+    description = {"Show the help of a command.", "Example: countersign help member revoke"},
     mixinStandardHelpOptions = true)
 public final class HelpCommand implements Runnable {
   @SuppressWarnings("NullAway.Init") // Picocli injects it.

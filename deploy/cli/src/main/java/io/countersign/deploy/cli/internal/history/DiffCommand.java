@@ -15,14 +15,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin diff}: shows what changed between two configuration records. */
+/** {@code countersign ring diff}: shows what changed between two configuration records. */
 @Command(
     name = "diff",
     description = {
       "Show what changed between two configuration records.",
       "Without arguments, show the newest record's changes. Run this as a requester, or with a"
           + " card and a connection file.",
-      "Example: countersign admin diff 0 3",
+      "Example: countersign ring diff 0 3",
       "Exit codes: 0 shown; 1 local error or no such record; 2 coordinator unreachable; 3 your"
           + " card is not accepted; 6 a record is not valid."
     },

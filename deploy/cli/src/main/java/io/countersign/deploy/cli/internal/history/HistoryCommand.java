@@ -12,14 +12,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code countersign admin history}: lists every configuration record with its changes. */
+/** {@code countersign ring history}: lists every configuration record with its changes. */
 @Command(
     name = "history",
     description = {
       "List the ring's configuration records and what each changed.",
       "Every record is verified on this machine. Run this as a requester, or with a card and a"
           + " connection file. For the details of a record, use admin diff.",
-      "Example: countersign admin history",
+      "Example: countersign ring history",
       "Exit codes: 0 shown; 1 local error; 2 coordinator unreachable; 3 your card is not"
           + " accepted; 6 a record is not valid."
     },

@@ -19,7 +19,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign connection}: writes the public file with which approvers reach a ring. */
+/**
+ * {@code countersign member connection}: writes the public file with which approvers reach a ring.
+ */
 @Command(
     name = "connection",
     description = {
@@ -27,7 +29,7 @@ import picocli.CommandLine.Option;
       "Run this as a requester. The file holds the ring's fingerprint and its coordinators'"
           + " addresses, and no secret. With it and their card, a person approves from any"
           + " machine.",
-      "Example: countersign connection --output local.connection",
+      "Example: countersign member connection --output local.connection",
       "Exit codes: 0 written; 1 local error."
     },
     mixinStandardHelpOptions = true)
@@ -68,7 +70,7 @@ public final class ConnectionCommand implements Callable<Integer> {
       report(file, target);
       if (session.ring().formatVersion() < AccessPolicy.RECORD_VERSION) {
         Console.say(
-            "the file works once the ring has its first person: see countersign admin add-agent");
+            "the file works once the ring has its first person: see countersign member add");
       }
     }
     return ExitCode.DONE.code();

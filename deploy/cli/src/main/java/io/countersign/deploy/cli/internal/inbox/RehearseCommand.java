@@ -20,14 +20,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign rehearse}: a requester runs a rehearsal, and a person answers it. */
+/** {@code countersign ring rehearse}: a requester runs a rehearsal, and a person answers it. */
 @Command(
     name = "rehearse",
     description = {
       "Prove that every device and card still works.",
       "Each proves its keys for a fresh challenge, and nothing is signed or approved. People answer"
           + " with --card; run the command again to see who has. See docs/operate/operating.md.",
-      "Example: countersign rehearse --key main",
+      "Example: countersign ring rehearse --key main",
       "Exit codes: 0 all proved, except shares that open only for a request; 1 local error; 2 a"
           + " device or card failed, or the coordinator is unreachable; 3 your card is not"
           + " accepted; 4 waiting for people or an unlock; 6 a proof does not verify."

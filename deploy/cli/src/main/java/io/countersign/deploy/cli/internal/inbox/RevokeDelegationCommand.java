@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "End one of your delegations now.",
       "The coordinator tells the devices, and the node destroys its copy of your key. Without your"
-          + " card, use 'countersign admin revoke-delegation'.",
+          + " card, use 'countersign member revoke-delegation'.",
       "Example: countersign card revoke-delegation 7c21",
       "Exit codes: 0 revoked; 1 local error; 2 coordinator or node unreachable, so repeat it; 3 refused."
     },

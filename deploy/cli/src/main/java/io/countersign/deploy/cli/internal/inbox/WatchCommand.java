@@ -16,14 +16,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign watch}: polls requests and prints their progress until they end. */
+/** {@code countersign request watch}: polls requests and prints their progress until they end. */
 @Command(
     name = "watch",
     description = {
       "Follow requests until they end.",
       "Without REQUEST, the command follows all your open requests: with a card, those"
           + " that your devices could sign; without one, those of this requester.",
-      "Example: countersign watch REQUEST --wait 1h",
+      "Example: countersign request watch REQUEST --wait 1h",
       "Exit codes: 0 all signed; 1 local error; 2 coordinator unreachable or no such"
           + " request; 3 one was refused or expired; 4 one is still open after --wait."
     },

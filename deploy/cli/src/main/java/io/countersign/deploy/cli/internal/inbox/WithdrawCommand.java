@@ -7,14 +7,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign withdraw}: withdraws an approval before any device is asked to sign. */
+/**
+ * {@code countersign request withdraw}: withdraws an approval before any device is asked to sign.
+ */
 @Command(
     name = "withdraw",
     description = {
       "Withdraw your approval of a request.",
       "This is possible until a device is asked to sign. You may approve once more"
           + " afterwards.",
-      "Example: countersign withdraw REQUEST --card ada.card" + " --connection local.connection",
+      "Example: countersign request withdraw REQUEST --card ada.card"
+          + " --connection local.connection",
       "Exit codes: 0 withdrawn; 1 local error; 2 coordinator unreachable or no such"
           + " request; 3 too late, nothing to withdraw, or your card is not accepted; 4 more delegates must sign; 6 the data"
           + " shown does not match the signed request."

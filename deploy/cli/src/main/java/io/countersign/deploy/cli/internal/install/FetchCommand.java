@@ -18,14 +18,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign fetch}: a terminal's end of the link. */
+/** {@code countersign release fetch}: a terminal's end of the link. */
 @Command(
     name = "fetch",
     description = {
       "Fetch a licensed release from a crypto service.",
       "Gets the package's key and licence, downloads the package, and checks licence, latest"
           + " statement and hash. Then it writes a bundle, or installs. Run it again to resume.",
-      "Example: countersign fetch pump --from https://updates.example:8443 --trust trust.jwks"
+      "Example: countersign release fetch pump --from https://updates.example:8443 --trust trust.jwks"
           + " --key terminal.key --cert terminal.pem --into /opt/pump",
       "Exit codes: 0 done; 1 local error; 2 service or mirror failed; 3 refused or expired;"
           + " 6 changed, replayed or not from a trusted key."
@@ -41,7 +41,7 @@ public final class FetchCommand implements Callable<Integer> {
   @Option(
       names = "--delivery",
       paramLabel = "FILE",
-      description = "A file from 'countersign service deliver', instead of asking the service.")
+      description = "A file from 'countersign release deliver', instead of asking the service.")
   private @Nullable Path delivery;
 
   @Option(
@@ -79,7 +79,10 @@ public final class FetchCommand implements Callable<Integer> {
       description = "Rely on the service's ticket instead of the issuer's signatures.")
   private boolean ticket;
 
-  @Option(names = "--into", paramLabel = "DIR", description = "Install there, as 'install' does.")
+  @Option(
+      names = "--into",
+      paramLabel = "DIR",
+      description = "Install there, as 'release install' does.")
   private @Nullable Path into;
 
   @Option(

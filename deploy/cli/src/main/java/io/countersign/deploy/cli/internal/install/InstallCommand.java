@@ -16,7 +16,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign install}: checks a bundle and installs its package, without a network. */
+/**
+ * {@code countersign release install}: checks a bundle and installs its package, without a network.
+ */
 @Command(
     name = "install",
     description = {
@@ -24,8 +26,8 @@ import picocli.CommandLine.Parameters;
       "Checks the licence, then the hash, then unpacks the package (tar, tar.gz, tar.bz2, zip or"
           + " a single file) and switches DIR/current to it in one step. The former version stays as"
           + " DIR/previous. Older versions are refused. Needs no network.",
-      "Example: countersign install pump-2.1.bundle --trust trust.json --into /opt/pump",
-      "Example: countersign install --back --into /opt/pump",
+      "Example: countersign release install pump-2.1.bundle --trust trust.json --into /opt/pump",
+      "Example: countersign release install --back --into /opt/pump",
       "Exit codes: 0 installed, or current already; 1 local error; 3 not allowed here, or an unsafe"
           + " archive; 5 no version to go back to; 6 changed, damaged or not from a trusted issuer."
     },

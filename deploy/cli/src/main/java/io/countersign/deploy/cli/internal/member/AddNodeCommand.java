@@ -15,16 +15,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin add-node}: adds nodes that hold no shares. */
+/** {@code countersign node add}: adds nodes that hold no shares. */
 @Command(
     name = "add",
     description = {
       "Add nodes that hold no shares, such as a crypto service.",
       "Their join requests come from 'countersign node new'. Running nodes accept them without a"
           + " restart. The options for a node's own settings apply with --local.",
-      "Example: countersign admin add-node beat-4.join",
-      "Example: countersign admin add-node beat-4 --local --role heartbeat",
-      "Example: countersign admin add-node crypto-1.join --domain payments --key release",
+      "Example: countersign node add beat-4.join",
+      "Example: countersign node add beat-4 --local --role heartbeat",
+      "Example: countersign node add crypto-1.join --domain payments --key release",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -61,7 +61,7 @@ public final class AddNodeCommand implements Callable<Integer> {
   @Option(
       names = "--no-guards",
       description =
-          "Change no guard, and give a service none. Use 'admin guard' once the node runs.")
+          "Change no guard, and give a service none. Use 'device guard' once the node runs.")
   private boolean noGuards;
 
   @Option(

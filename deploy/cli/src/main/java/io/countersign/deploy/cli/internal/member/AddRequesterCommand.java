@@ -16,14 +16,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin add-requester}: lets a new requester submit requests for some keys. */
+/** {@code countersign member add-requester}: lets a new requester submit requests for some keys. */
 @Command(
     name = "add-requester",
     description = {
       "Add a requester.",
       "Its join request comes from 'countersign node new'. It needs the key swa in order to run"
           + " admin commands.",
-      "Example: countersign admin add-requester ci.join --key main",
+      "Example: countersign member add-requester ci.join --key main",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin address}: moves a node. */
+/** {@code countersign node address}: moves a node. */
 @Command(
     name = "address",
     description = {
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
       "Other nodes use the new address at once. The node restarts, and listens there. If the host"
           + " changes, its API or guard port moves with it, and you copy its directory to that"
           + " host.",
-      "Example: countersign admin address amber host9.example.org:7100",
+      "Example: countersign node address amber host9.example.org:7100",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -37,7 +37,7 @@ public final class ConfigureCommand implements Callable<Integer> {
       names = "--card",
       paramLabel = "FILE",
       description =
-          "For an agents' node: the card file of a machine that the ring registers at this node. It"
+          "For an approvers' node: the card file of a machine that the ring registers at this node. It"
               + " is copied into the node's directory.")
   private @Nullable Path card;
 

@@ -7,12 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that switch on the web console of an agents' node, or change its settings. */
+/** The options that switch on the web console of an approvers' node, or change its settings. */
 final class ConsoleOptions {
   @Option(
       names = "--console",
       paramLabel = "URL",
-      description = "For an agents' node: serve the web console, which browsers open at this URL.")
+      description =
+          "For an approvers' node: serve the web console, which browsers open at this URL.")
   private String url = "";
 
   @Option(

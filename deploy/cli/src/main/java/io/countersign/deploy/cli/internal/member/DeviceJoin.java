@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The two steps of {@code countersign join} on the machine of a device for a running ring. */
+/** The two steps of {@code countersign ring join} on the machine of a device for a running ring. */
 public final class DeviceJoin {
   @Option(
       names = "--device",
@@ -85,8 +85,8 @@ public final class DeviceJoin {
     if (welcome.isPresent() || !fingerprint.isEmpty() || name.isEmpty() || address.isEmpty()) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "a device joins in two steps: first 'countersign join --device NAME --address HOST:PORT',"
-              + " later 'countersign join NAME.welcome --fingerprint HEX'");
+          "a device joins in two steps: first 'countersign ring join --device NAME --address HOST:PORT',"
+              + " later 'countersign ring join NAME.welcome --fingerprint HEX'");
     }
     request(options, made);
     return ExitCode.DONE.code();
@@ -123,7 +123,7 @@ public final class DeviceJoin {
       Console.report(file, words);
     }
     Console.say(
-        "the keys of %s are in %s. Give %s to an administrator, for 'countersign admin add-device' or 'replace-device', and read these words to them; then run 'countersign join %s.welcome --fingerprint HEX' with the file that you get"
+        "the keys of %s are in %s. Give %s to an administrator, for 'countersign device add' or 'replace-device', and read these words to them; then run 'countersign ring join %s.welcome --fingerprint HEX' with the file that you get"
             .formatted(name, device.keys(), file, name));
   }
 }

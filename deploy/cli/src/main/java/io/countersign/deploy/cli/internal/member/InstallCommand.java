@@ -57,7 +57,7 @@ public final class InstallCommand implements Callable<Integer> {
 
   public InstallCommand() {}
 
-  /** Prepares the second step of {@code countersign join}. */
+  /** Prepares the second step of {@code countersign ring join}. */
   InstallCommand(HomeOptions options, Path file, String fingerprint) {
     this.options = options;
     this.file = file;

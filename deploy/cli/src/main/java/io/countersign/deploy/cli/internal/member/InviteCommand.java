@@ -18,21 +18,21 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign node invite}: lets one person or role have a key held at a node. */
+/** {@code countersign member invite}: lets one person or role have a key held at a node. */
 @Command(
     name = "invite",
     description = {
       "Invite a person to have their key held at a node.",
       "Run it on the node's machine. The invitation works once, and only under that name. See"
           + " docs/approve/cards.md.",
-      "Example: countersign node invite vault ada",
+      "Example: countersign member invite vault ada",
       "Exit codes: 0 written; 1 usage or local error; 2 the node does not start."
     },
     mixinStandardHelpOptions = true)
 public final class InviteCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
 
-  @Parameters(index = "0", paramLabel = "NODE", description = "An agents' node on this machine.")
+  @Parameters(index = "0", paramLabel = "NODE", description = "An approvers' node on this machine.")
   private String node = "";
 
   @Parameters(index = "1", paramLabel = "NAME", description = "The approver's name.")

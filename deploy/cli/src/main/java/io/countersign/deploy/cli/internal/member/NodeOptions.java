@@ -51,7 +51,7 @@ final class NodeOptions {
   @Option(
       names = "--held-keys",
       paramLabel = "HOST:PORT",
-      description = "For an agents' node: hold people's keys, and serve their cards here.")
+      description = "For an approvers' node: hold people's keys, and serve their cards here.")
   private String heldKeys = "";
 
   @Mixin private ConsoleOptions console = new ConsoleOptions();

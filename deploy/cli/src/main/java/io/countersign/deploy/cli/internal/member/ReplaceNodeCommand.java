@@ -11,15 +11,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin replace-node}: gives a party that holds no shares new keys. */
+/** {@code countersign node replace}: gives a party that holds no shares new keys. */
 @Command(
     name = "replace",
     description = {
       "Give a node or requester new identity, agreement and TLS keys.",
       "Use it when its keys are lost, stolen or old. The join request comes from 'countersign node"
           + " new' with the same name and role. The former keys stop working at once. For a"
-          + " device, use 'countersign admin replace-device'.",
-      "Example: countersign admin replace-node agents-1.join",
+          + " device, use 'countersign device replace'.",
+      "Example: countersign node replace agents-1.join",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -15,14 +15,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign admin welcome}: writes the ring's records to one file. */
+/** {@code countersign node welcome}: writes the ring's records to one file. */
 @Command(
     name = "welcome",
     description = {
       "Write the ring's records and addresses to a public file.",
       "'countersign node install' reads it. Heartbeat sources and satellites on other machines get"
           + " records this way, as do nodes that missed a change of the coordinators.",
-      "Example: countersign admin welcome --output ring.welcome",
+      "Example: countersign node welcome --output ring.welcome",
       "Exit codes: 0 done; 1 local error; 2 coordinator unreachable; 6 integrity failure."
     },
     mixinStandardHelpOptions = true)

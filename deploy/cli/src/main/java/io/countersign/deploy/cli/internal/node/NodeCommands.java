@@ -124,7 +124,7 @@ public final class NodeCommands {
       name = "new-certificate",
       description = {
         "Generate a node's next TLS key and print its certificate.",
-        "The current key stays in use until 'countersign admin renew NAME --certificate"
+        "The current key stays in use until 'countersign ring renew NAME --certificate"
             + " FILE' adds the PEM certificate to the configuration record."
       },
       mixinStandardHelpOptions = true)

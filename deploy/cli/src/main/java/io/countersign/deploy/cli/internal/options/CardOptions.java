@@ -72,7 +72,7 @@ public final class CardOptions {
     return value == null || value.toString().isEmpty();
   }
 
-  /** Returns the name given with {@code --agent}, or the empty string. */
+  /** Returns the name given with {@code --approver}, or the empty string. */
   public String agent() {
     return agent;
   }

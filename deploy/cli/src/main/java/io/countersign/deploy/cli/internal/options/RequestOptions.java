@@ -89,7 +89,8 @@ public final class RequestOptions {
     if (valid.compareTo(SHORTEST_VALIDITY) < 0
         || valid.toSeconds() > SigningRequest.MAX_VALIDITY_SECONDS) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "--valid must be 5 minutes to 400 days, got " + Durations.text(valid));
+          ExitCode.LOCAL,
+          "--valid-for must be 5 minutes to 400 days, got " + Durations.text(valid));
     }
     return new SigningOptions(mode, valid, Optional.of(grant).filter(id -> !id.isEmpty()));
   }

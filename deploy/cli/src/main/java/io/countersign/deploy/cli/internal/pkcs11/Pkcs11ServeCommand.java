@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign pkcs11 serve}: runs the token until the process is stopped. */
+/** {@code countersign serve pkcs11}: runs the token until the process is stopped. */
 @Command(
     name = "pkcs11",
     description = {
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
       "Tools load p11-kit-client.so, which reaches this process on a socket that only you can open."
           + " The command prints the variables that they need, and runs until it is stopped. Each"
           + " signature is a request of this requester; standard error says which are pending.",
-      "Example: countersign pkcs11 serve --key main --certificate chain.pem",
+      "Example: countersign serve pkcs11 --key main --certificate chain.pem",
       "Exit codes: 1 local error; 2 remote error."
     },
     mixinStandardHelpOptions = true)

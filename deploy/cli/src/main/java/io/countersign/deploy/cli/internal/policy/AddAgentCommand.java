@@ -23,14 +23,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin add-agent}: enrols approvers. */
+/** {@code countersign member add}: enrols approvers. */
 @Command(
     name = "add",
     description = {
       "Add approvers: people, or machines with rules.",
       "Each FILE comes from 'countersign card new'. All changes go into one record. A person who is"
           + " enrolled already gets the further devices and keys. See docs/administer/people.md.",
-      "Example: countersign admin add-agent ada.enrol bo.enrol --device all",
+      "Example: countersign member add ada.enrol bo.enrol --device all",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -77,7 +77,7 @@ public final class AddAgentCommand implements Callable<Integer> {
   @Option(
       names = "--node",
       paramLabel = "NODE",
-      description = "For a machine: the agents' node that holds its card.")
+      description = "For a machine: the approvers' node that holds its card.")
   private Optional<String> node = Optional.empty();
 
   @Option(
@@ -106,7 +106,7 @@ public final class AddAgentCommand implements Callable<Integer> {
     List<String> names = files.stream().map(EnrolmentFile::name).toList();
     if (revoke.stream().anyMatch(names::contains)) {
       throw Names.mistake(
-          "one name cannot be both added and revoked; for a new card, use 'countersign admin"
+          "one name cannot be both added and revoked; for a new card, use 'countersign member"
               + " replace-card'");
     }
     try (RingUpdater updater = change.open(options)) {

@@ -17,14 +17,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin add-role}: enrols a role key, or changes its holders. */
+/** {@code countersign member add-role}: enrols a role key, or changes its holders. */
 @Command(
     name = "add-role",
     description = {
       "Add a role that any of its holders can use, or set its holders.",
-      "An agents' node generates and holds the role's key. For a role that exists, give only"
+      "An approvers' node generates and holds the role's key. For a role that exists, give only"
           + " --holders. See docs/approve/delegation.md.",
-      "Example: countersign admin add-role release-desk --holders ben,cy --held-at vault",
+      "Example: countersign member add-role release-desk --holders ben,cy --held-at vault",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -49,7 +49,7 @@ public final class AddRoleCommand implements Callable<Integer> {
       names = "--held-at",
       paramLabel = "NODE",
       description =
-          "The agents' node for the key (default: the invitation's, or the ring's only one).")
+          "The approvers' node for the key (default: the invitation's, or the ring's only one).")
   private Optional<String> node = Optional.empty();
 
   @Option(

@@ -16,14 +16,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin allow-copy}: lists a further node for a person's held key. */
+/** {@code countersign card allow-copy}: lists a further node for a person's held key. */
 @Command(
     name = "allow-copy",
     description = {
       "Let a further node hold a copy of a person's key.",
       "The person then runs 'countersign card copy'. For a node that is listed already, this"
           + " records a new --address. See docs/approve/cards.md.",
-      "Example: countersign admin allow-copy ada --to vault-2 --address host2.example.org:7450",
+      "Example: countersign card allow-copy ada --to vault-2 --address host2.example.org:7450",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -34,7 +34,7 @@ public final class AllowCopyCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "A person with a server-held card.")
   private String name = "";
 
-  @Option(names = "--to", required = true, paramLabel = "NODE", description = "An agents' node.")
+  @Option(names = "--to", required = true, paramLabel = "NODE", description = "An approvers' node.")
   private String node = "";
 
   @Option(

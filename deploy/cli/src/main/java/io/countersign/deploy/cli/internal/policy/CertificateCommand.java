@@ -13,14 +13,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin certificate}: has the admin key certify one member. */
+/** {@code countersign member certificate}: has the admin key certify one member. */
 @Command(
     name = "certificate",
     description = {
       "Get a member's certificate under the admin key.",
       "Its content follows from the current record, and the admin key's approvers must agree. It is"
           + " for outside verifiers; no node reads it.",
-      "Example: countersign admin certificate ada --output ada.pem",
+      "Example: countersign member certificate ada --output ada.pem",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -12,13 +12,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin class}: classes of people that one device manages by itself. */
+/** {@code countersign member class}: classes of people that one device manages by itself. */
 @Command(
     name = "class",
     description = {
       "Define classes of people that one device's approvers manage.",
       "Adding, replacing or revoking only members of one class then needs no approval at other"
-          + " devices. 'admin members' shows the classes."
+          + " devices. 'member list' shows the classes."
     },
     mixinStandardHelpOptions = true)
 public final class ClassCommands {
@@ -26,7 +26,7 @@ public final class ClassCommands {
       name = "add",
       description = {
         "Define a class, or replace its definition.",
-        "Example: countersign admin class add clerks --device amber --quorum 2 --key release",
+        "Example: countersign member class add clerks --device amber --quorum 2 --key release",
         ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)
@@ -66,7 +66,7 @@ public final class ClassCommands {
       name = "remove",
       description = {
         "Remove a class, whose members keep their rights.",
-        "Example: countersign admin class remove clerks",
+        "Example: countersign member class remove clerks",
         ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)

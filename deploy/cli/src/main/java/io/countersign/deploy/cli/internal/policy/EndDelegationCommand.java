@@ -9,13 +9,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin revoke-delegation}: revokes a delegation by a record. */
+/** {@code countersign member revoke-delegation}: revokes a delegation by a record. */
 @Command(
     name = "revoke-delegation",
     description = {
       "End someone's delegation without their card.",
       "The person's own 'countersign card revoke-delegation' needs no approvals.",
-      "Example: countersign admin revoke-delegation 7c21",
+      "Example: countersign member revoke-delegation 7c21",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -9,13 +9,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin engine}: the engines that the crypto service may use. */
+/** {@code countersign service engine}: the engines that the crypto service may use. */
 @Command(
     name = "engine",
     description = {
       "Enrol and remove engines of the crypto service.",
       "A service gives keys only to its built-in engine and to those that the record lists for its"
-          + " domain. 'admin members' shows the list."
+          + " domain. 'member list' shows the list."
     },
     mixinStandardHelpOptions = true)
 public final class EngineCommands {
@@ -24,7 +24,7 @@ public final class EngineCommands {
       name = "add",
       description = {
         "Enrol an engine for one domain.",
-        "Example: countersign admin engine add hsm-1 --kind pkcs11 --fingerprint HEX",
+        "Example: countersign service engine add hsm-1 --kind pkcs11 --fingerprint HEX",
         ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)
@@ -63,7 +63,7 @@ public final class EngineCommands {
       description = {
         "Remove an engine permanently.",
         "Neither its name nor its fingerprint can be enrolled again.",
-        "Example: countersign admin engine remove hsm-1",
+        "Example: countersign service engine remove hsm-1",
         ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)

@@ -81,7 +81,7 @@ final class EnrolmentOptions {
         () -> {
           if (outputs.isEmpty()) {
             Console.say(
-                "for an X.509 certificate under the admin key, run 'countersign admin certificate"
+                "for an X.509 certificate under the admin key, run 'countersign member certificate"
                     + " NAME --output NAME.pem'");
           } else {
             MemberCertificates.issue(updater, outputs);

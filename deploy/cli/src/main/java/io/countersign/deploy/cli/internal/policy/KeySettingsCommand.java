@@ -16,13 +16,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin key-settings}: shows or sets how approvals for a key count. */
+/** {@code countersign key settings}: shows or sets how approvals for a key count. */
 @Command(
     name = "settings",
     description = {
       "Show or set a key's approval and unlock settings.",
       "Settings that are not named stay as they are. Without options, they are shown.",
-      "Example: countersign admin key-settings release --veto --no-self-approval",
+      "Example: countersign key settings release --veto --no-self-approval",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

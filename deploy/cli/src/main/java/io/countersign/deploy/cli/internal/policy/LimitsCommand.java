@@ -24,14 +24,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin limits}: shows, sets or clears the limits of a key. */
+/** {@code countersign key limits}: shows, sets or clears the limits of a key. */
 @Command(
     name = "limits",
     description = {
       "Show, set or clear the limits on what a key signs.",
       "Every device enforces them, whoever approves. Limits that are not named stay as they are."
           + " Without options, they are shown. See docs/administer/keys.md.",
-      "Example: countersign admin limits ca --permit dns:example.com --max-lifetime 90d --no-ca",
+      "Example: countersign key limits ca --permit dns:example.com --max-lifetime 90d --no-ca",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

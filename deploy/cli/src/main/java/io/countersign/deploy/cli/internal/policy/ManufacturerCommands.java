@@ -17,12 +17,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin manufacturer}: the approved manufacturers and their models. */
+/** {@code countersign ring manufacturer}: the approved manufacturers and their models. */
 @Command(
     name = "manufacturer",
     description = {
       "Approve manufacturers of cards and devices, and their models.",
-      "Once a card model is listed, every new card must be of an approved model. 'admin members'"
+      "Once a card model is listed, every new card must be of an approved model. 'member list'"
           + " shows the list."
     },
     mixinStandardHelpOptions = true)
@@ -31,7 +31,7 @@ public final class ManufacturerCommands {
       name = "add",
       description = {
         "Approve a manufacturer, or replace its certificate and models.",
-        "Example: countersign admin manufacturer add acme acme.pem --card-model 'Key 5=FIPS 140-3'",
+        "Example: countersign ring manufacturer add acme acme.pem --card-model 'Key 5=FIPS 140-3'",
         ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)
@@ -77,7 +77,7 @@ public final class ManufacturerCommands {
       description = {
         "Withdraw the approval of a manufacturer.",
         "Cards that are enrolled already keep counting.",
-        "Example: countersign admin manufacturer remove acme",
+        "Example: countersign ring manufacturer remove acme",
         ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)

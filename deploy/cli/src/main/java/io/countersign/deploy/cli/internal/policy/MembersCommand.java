@@ -13,12 +13,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code countersign admin members}: who may do what. */
+/** {@code countersign member list}: who may do what. */
 @Command(
     name = "list",
     description = {
       "Show approvers, requesters and keys with their rights.",
-      "Example: countersign admin members --format json",
+      "Example: countersign member list --format json",
       "Exit codes: 0 done; 2 coordinator unreachable; 6 integrity failure."
     },
     mixinStandardHelpOptions = true)

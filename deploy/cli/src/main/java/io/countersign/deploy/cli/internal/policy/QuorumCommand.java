@@ -12,12 +12,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin quorum}: sets how many approvals a key needs. */
+/** {@code countersign key quorum}: sets how many approvals a key needs. */
 @Command(
     name = "quorum",
     description = {
       "Set how many approvals a key needs at each device.",
-      "Example: countersign admin quorum release 3 --device amber",
+      "Example: countersign key quorum release 3 --device amber",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -14,14 +14,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin replace-card}: gives an approver a new card. */
+/** {@code countersign member replace-card}: gives an approver a new card. */
 @Command(
     name = "replace-card",
     description = {
       "Replace an approver's card.",
       "Use it after a lost card or a forgotten PIN. Devices and keys stay the same, and the old"
           + " card stops counting. The other approvers must reach the quorum.",
-      "Example: countersign admin replace-card ada.enrol",
+      "Example: countersign member replace-card ada.enrol",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

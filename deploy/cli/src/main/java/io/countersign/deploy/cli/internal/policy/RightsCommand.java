@@ -19,13 +19,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin rights}: shows or sets what an approver or requester may do. */
+/** {@code countersign member rights}: shows or sets what an approver or requester may do. */
 @Command(
     name = "rights",
     description = {
       "Show or set the rights of an approver or requester.",
       "Each option replaces the former value. Without options, the rights are shown.",
-      "Example: countersign admin rights build --key release --person ada",
+      "Example: countersign member rights build --key release --person ada",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -17,13 +17,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin rules}: shows or replaces the rules of a machine. */
+/** {@code countersign member rules}: shows or replaces the rules of a machine. */
 @Command(
     name = "rules",
     description = {
       "Show or replace the rules by which a machine approves.",
       "See docs/administer/people.md for the file.",
-      "Example: countersign admin rules robot rules.conf",
+      "Example: countersign member rules robot rules.conf",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     description = {
       "License a software package, or fetch and install one.",
       "The result is a bundle, a tar file with the licence and the package, for 'countersign"
-          + " install'. A package that 'install' would refuse is refused before anyone is asked."
+          + " release install'. A package that 'release install' would refuse is refused before anyone is asked."
           + " The ring needs a key of purpose licence. See docs/service/releases.md.",
       "Example: countersign release meter.tar.gz --product meter --version 2.1 --until 90d",
       Statements.EXITS

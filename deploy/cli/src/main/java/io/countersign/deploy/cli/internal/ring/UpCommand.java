@@ -188,7 +188,7 @@ public final class UpCommand implements Callable<Integer> {
             + String.join(", ", ignored)
             + are
             + " only for a new ring"
-            + (ofGuards ? "; 'countersign admin guard' changes the guards of this one" : ""));
+            + (ofGuards ? "; 'countersign device guard' changes the guards of this one" : ""));
   }
 
   private boolean start(LocalRing local) throws IOException, InterruptedException {

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code countersign satellite}: lets operators switch a device off remotely, for example after a
- * theft.
+ * {@code countersign device satellite}: lets operators switch a device off remotely, for example
+ * after a theft.
  */
 @Command(
     name = "satellite",

@@ -81,7 +81,7 @@ final class LabelCommands {
       name = "export",
       description = {
         "Fetch a key whose export the ring has permitted.",
-        "Run 'countersign admin export-key' first. The result is the key's JWK in a JWE that only"
+        "Run 'countersign service key allow-export' first. The result is the key's JWK in a JWE that only"
             + " the permitted recipient can open."
       })
   static final class Export extends AdminCommand {

@@ -42,7 +42,7 @@ final class LinkCommands {
       name = "deliver",
       description = {
         "Write a package's key and licence for one terminal.",
-        "The terminal uses the file with 'countersign fetch --delivery', and needs only a mirror."
+        "The terminal uses the file with 'countersign release fetch --delivery', and needs only a mirror."
       })
   static final class Deliver extends AdminCommand {
     @Parameters(paramLabel = "PRODUCT", description = "A published product.")

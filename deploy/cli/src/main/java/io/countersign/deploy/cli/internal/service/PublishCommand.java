@@ -12,14 +12,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign service publish}: offers a release to terminals. */
+/** {@code countersign release publish}: offers a release to terminals. */
 @Command(
     name = "publish",
     description = {
       "Offer a licensed release to terminals.",
       "The service checks the licence and keeps the package's key. The package is encrypted on this"
           + " machine, once, into a directory that any web server can serve.",
-      "Example: countersign service publish pump.tar.gz.bundle --latest pump.latest --mirror www"
+      "Example: countersign release publish pump.tar.gz.bundle --latest pump.latest --mirror www"
     })
 final class PublishCommand extends AdminCommand {
   @Parameters(

@@ -17,14 +17,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin policy}: shows or replaces the policy of a service's domain. */
+/** {@code countersign service policy}: shows or replaces the policy of a service's domain. */
 @Command(
     name = "policy",
     description = {
       "Show or replace the policy of the crypto service.",
       "The file is checked and stored at the coordinator, and a record names its hash. Approvers"
           + " see the difference. See docs/service/service-policy.md.",
-      "Example: countersign admin policy policy.conf",
+      "Example: countersign service policy policy.conf",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

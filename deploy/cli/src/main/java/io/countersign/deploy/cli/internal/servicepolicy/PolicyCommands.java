@@ -52,7 +52,7 @@ final class PolicyCommands {
       name = "check",
       description = {
         "Validate a policy, and warn of likely mistakes.",
-        "Example: countersign policy check policy.conf",
+        "Example: countersign service policy check policy.conf",
         "Exit codes: 0 valid; 1 invalid."
       },
       mixinStandardHelpOptions = true)
@@ -83,7 +83,7 @@ final class PolicyCommands {
       name = "explain",
       description = {
         "Say why a policy would allow or deny a call.",
-        "Example: countersign policy explain policy.conf encrypt --as local:billing --from billing"
+        "Example: countersign service policy explain policy.conf encrypt --as local:billing --from billing"
             + " --to archive --type invoice",
         "Exit codes: 0 allowed; 1 invalid policy or call; 3 denied."
       },

@@ -12,14 +12,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign cancel}: cancels a pending request of this requester. */
+/** {@code countersign request cancel}: cancels a pending request of this requester. */
 @Command(
     name = "cancel",
     description = {
       "Cancel a pending request.",
       "Only the requester who submitted it can cancel it. To have the devices refuse a batch or"
-          + " grant too, use 'countersign grant end'.",
-      "Example: countersign cancel REQUEST",
+          + " grant too, use 'countersign request grant end'.",
+      "Example: countersign request cancel REQUEST",
       "Exit codes: 0 it will not be signed; 1 local error; 2 coordinator unreachable or"
           + " no such request; 3 it is already signed."
     },
@@ -42,7 +42,7 @@ public final class CancelCommand implements Callable<Integer> {
       }
       if (view.state().equals(RequestView.REFUSED) && Grants.isName(view.name())) {
         Console.say(
-            "the devices honour this grant until it expires, unless you run: countersign grant end "
+            "the devices honour this grant until it expires, unless you run: countersign request grant end "
                 + view.id());
       }
       boolean signed =

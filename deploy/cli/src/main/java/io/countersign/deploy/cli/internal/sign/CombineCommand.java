@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code countersign combine}: combines a bundle of partial signatures offline, in place of the
- * coordinator.
+ * {@code countersign request combine}: combines a bundle of partial signatures offline, in place of
+ * the coordinator.
  */
 @Command(
     name = "combine",
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
       "The command needs no secret. It runs the checks of 'verify --evidence' and writes"
           + " FILE.sig. A bundle comes from 'countersign sign FILE --combine later --output"
           + " BUNDLE'; any evidence file is also a bundle.",
-      "Example: countersign combine release.bundle release.jar",
+      "Example: countersign request combine release.bundle release.jar",
       "Exit codes: 0 written; 1 local error; 6 the bundle was altered or holds a wrong"
           + " value; 12 it is incomplete; 13 something in it had expired or was revoked."
     },

@@ -23,14 +23,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign download}: fetches and verifies the signature of an earlier request. */
+/**
+ * {@code countersign request download}: fetches and verifies the signature of an earlier request.
+ */
 @Command(
     name = "download",
     description = {
       "Fetch the signature of an earlier request.",
       "This works on any machine that has the requester's credentials. The signature is"
           + " verified against its evidence before it is written.",
-      "Example: countersign download 9c41e0b2 --document release.jar --wait 10m",
+      "Example: countersign request download 9c41e0b2 --document release.jar --wait 10m",
       "Exit codes: 0 written; 1 local error; 2 coordinator unreachable or no such"
           + " request; 3 refused or expired; 4 pending; 5 cannot succeed at present; 6 the"
           + " answer is not the signature of this request or document."

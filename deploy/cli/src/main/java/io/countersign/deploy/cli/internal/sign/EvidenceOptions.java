@@ -22,7 +22,7 @@ final class EvidenceOptions {
       defaultValue = "now",
       description =
           "With 'later', write a bundle of partial signatures to --output, for 'countersign"
-              + " combine' to finish offline (default: now).")
+              + " request combine' to finish offline (default: now).")
   private String combine = "now";
 
   /** Returns true if a bundle is written for offline combining, in place of the signature. */

@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
           + " files are one batch, which each approver approves once.",
       "Repeating an unfinished command resumes the same request. A format or a batch keeps it in"
           + " OUTPUT.pending, with which any machine of the same requester can finish. A raw"
-          + " signature can be fetched with 'countersign download ID'.",
+          + " signature can be fetched with 'countersign request download ID'.",
       "Example: countersign sign release.jar --as jar --certificate chain.pem",
       "Exit codes: 0 signed; 1 local error; 2 remote error; 3 refused; 4 pending (the id"
           + " is printed; repeat the command later); 5 cannot succeed at present (the request"

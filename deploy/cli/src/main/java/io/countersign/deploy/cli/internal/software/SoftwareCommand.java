@@ -21,14 +21,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin software}: the builds that the record allows. */
+/** {@code countersign ring software}: the builds that the record allows. */
 @Command(
     name = "software",
     description = {
       "Approve a build of Countersign for the ring.",
       "Once the record names builds, a device or service that runs another does not arm. The builds"
           + " in use stay allowed until --finish. 'node update' installs the new one.",
-      "Example: countersign admin software countersign-0.2.0.tar.gz",
+      "Example: countersign ring software countersign-0.2.0.tar.gz",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

@@ -28,8 +28,7 @@ public final class CeremonyResult {
     } else if (plan.addsKeys()) {
       Console.say(
           "the devices have their shares. Have the keys added to the ring's record: "
-              + Shell.line(
-                  "countersign", "admin", "add-key", records.resolve("transcript").toString()));
+              + Shell.line("countersign", "key", "add", records.resolve("transcript").toString()));
     } else {
       Console.say(
           "ring " + plan.ring() + " is created. Its transcript and certificates: " + records);

@@ -31,14 +31,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign timestamp serve}: answers time-stamp queries until it is stopped. */
+/** {@code countersign serve timestamp}: answers time-stamp queries until it is stopped. */
 @Command(
     name = "timestamp",
     description = {
       "Answer time-stamp queries over HTTP until stopped.",
       "The key needs the purpose timestamp, and machines as approvers or a grant. Anyone who can"
           + " connect gets tokens. Ctrl-C or SIGTERM stops it after the open queries.",
-      "Example: countersign timestamp serve --key tsa --certificate tsa-chain.pem",
+      "Example: countersign serve timestamp --key tsa --certificate tsa-chain.pem",
       "Exit codes: 1 the key, the certificate or the address cannot be used; 130 or 143 stopped."
     },
     mixinStandardHelpOptions = true)
@@ -153,7 +153,7 @@ final class ServeCommand implements Callable<Integer> {
               .formatted(key, keySet.record().purposes()));
     } else if (!LimitRule.checksBareTimeStamps(ring)) {
       Console.say(
-          "warning: key %s still signs a bare TSTInfo with any time; to end that, run 'countersign admin limits %s --time-tolerance 5s'"
+          "warning: key %s still signs a bare TSTInfo with any time; to end that, run 'countersign key limits %s --time-tolerance 5s'"
               .formatted(key, key));
     }
   }

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code countersign token}: bearer tokens for programs that have no client certificate. A new
- * token is secret; only its hash is sent to the ring.
+ * {@code countersign member token}: bearer tokens for programs that have no client certificate. A
+ * new token is secret; only its hash is sent to the ring.
  */
 @Command(
     name = "token",
@@ -50,7 +50,7 @@ public final class TokenCommands {
         "Create a token and write it to a private file.",
         "The file has mode 0600, and the ring stores only the token's hash. Repeating the"
             + " command with the same file is safe.",
-        "Example: countersign token create monitor",
+        "Example: countersign member token create monitor",
         "Exit codes: 0 the token is active; 1 local error; 2 coordinator unreachable, or"
             + " refused."
       },
@@ -106,7 +106,7 @@ public final class TokenCommands {
       String there = first.name() + ":" + first.api().port();
       Console.say("the token is in " + file + "; try it:");
       Console.say(
-          "  countersign token certificates >coordinators.pem && curl --cacert coordinators.pem"
+          "  countersign member token certificates >coordinators.pem && curl --cacert coordinators.pem"
               + " --connect-to "
               + there
               + ":"

@@ -37,7 +37,7 @@ public final class LockText {
         (state, devices) ->
             line.append("; ").append(state).append(": ").append(String.join(", ", devices)));
     if (!mode.equals(Custody.Storage.REQUEST) && !UnlockRequests.locked(locks, key).isEmpty()) {
-      line.append("; run 'countersign unlock ").append(key).append("'");
+      line.append("; run 'countersign key unlock ").append(key).append("'");
     }
     List<String> lines = new ArrayList<>(List.of(line.toString()));
     for (LocksView.Share share : shares) {

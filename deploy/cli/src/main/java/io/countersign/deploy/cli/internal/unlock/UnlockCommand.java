@@ -16,14 +16,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign unlock}. */
+/** {@code countersign key unlock}. */
 @Command(
     name = "unlock",
     description = {
       "Ask a key's approvers to open its locked shares.",
       "With unlock = arming, each device then keeps its share open until it stops or disarms. With"
           + " unlock = request, the shares open only for a pending resharing, or to renew a lock for changed cards. See docs/administer/keys.md#locked-shares.",
-      "Example: countersign unlock main",
+      "Example: countersign key unlock main",
       "Exit codes: 0 no running device is locked; 1 local error; 2 coordinator unreachable; 3"
           + " refused; 4 waiting for approval; 5 cannot succeed at present."
     },

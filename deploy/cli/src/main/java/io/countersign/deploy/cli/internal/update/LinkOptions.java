@@ -15,7 +15,8 @@ final class LinkOptions {
       names = "--product",
       required = true,
       paramLabel = "NAME",
-      description = "Fetch this product from the crypto service at --from, as 'fetch' does.")
+      description =
+          "Fetch this product from the crypto service at --from, as 'release fetch' does.")
   private String product = "";
 
   @Option(

@@ -323,7 +323,7 @@ class OwnConnectionTest {
       Files.writeString(saved, bad);
       assertThatThrownBy(() -> ConnectionFile.read(saved))
           .isInstanceOf(ConfigException.class)
-          .hasMessageContaining("countersign connection");
+          .hasMessageContaining("countersign member connection");
     }
   }
 

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** {@code countersign install}, with licences that the test signs. */
+/** {@code countersign release install}, with licences that the test signs. */
 @Timeout(120)
 class InstallCommandTest {
   private static final RSAPrivateCrtKeySpec KEY = InsecureExistingKeys.plain();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The {@code agent} commands on a machine that has one agents' node and no requester. */
+/** The {@code agent} commands on a machine that has one approvers' node and no requester. */
 class ConsoleAccountsTest {
   private static final TestRing MADE = TestRing.of(2, 3);
 

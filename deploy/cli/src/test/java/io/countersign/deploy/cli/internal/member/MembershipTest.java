@@ -118,7 +118,7 @@ class MembershipTest {
     ServiceSettings options =
         CommandLine.populateCommand(new ServiceOptions(), "--test", "--key", "main").settings();
     assertThatThrownBy(() -> options.requireUnwrapKey(ring))
-        .hasMessageContainingAll("unwrap-test", "admin add-key");
+        .hasMessageContainingAll("unwrap-test", "key add");
     List<String> approvers = List.copyOf(ring.record().cards().keySet());
     RingChange change =
         FurtherKey.of(ring, "unwrap-test", "unwrap")

@@ -28,8 +28,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code countersign bench}: measures a running ring, or compares this build with another. Results
- * are ratios within one run, so that they compare across machines.
+ * {@code countersign lab bench}: measures a running ring, or compares this build with another.
+ * Results are ratios within one run, so that they compare across machines.
  */
 @Command(
     name = "bench",
@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
           + " directory.",
       "With --against, it also times the commands of this build and of another. Each build gets"
           + " a temporary ring, so stop your own. That run takes about twenty minutes.",
-      "Example: countersign bench --against ../countersign-0.1.0",
+      "Example: countersign lab bench --against ../countersign-0.1.0",
       "Exit codes: 0 measured, whatever the result; 1 local error; 2 remote error, or a part"
           + " could not be measured."
     },

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign bench growth}: compares a ring of the usual size with a larger one. */
+/** {@code countersign lab bench growth}: compares a ring of the usual size with a larger one. */
 @Command(
     name = "growth",
     description = {

@@ -17,7 +17,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code countersign bench primes}: times the search for a key's safe primes, and discards them.
+ * {@code countersign lab bench primes}: times the search for a key's safe primes, and discards
+ * them.
  */
 @Command(
     name = "primes",

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign bench primitives}: measures a device's arithmetic without a ring. */
+/** {@code countersign lab bench primitives}: measures a device's arithmetic without a ring. */
 @Command(
     name = "primitives",
     description = {

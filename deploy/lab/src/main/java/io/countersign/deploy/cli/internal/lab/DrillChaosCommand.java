@@ -27,8 +27,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code countersign drill chaos}: injects faults into a temporary ring and checks that nothing is
- * lost.
+ * {@code countersign lab drill chaos}: injects faults into a temporary ring and checks that nothing
+ * is lost.
  */
 @Command(
     name = "chaos",
@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
           + " logs and every signature. As root on Linux, each node gets its own network"
           + " namespace and disk. Otherwise all nodes use loopback, and the faults that need"
           + " isolation are skipped and listed.",
-      "Example: countersign drill chaos --minutes 2 --output /tmp/chaos",
+      "Example: countersign lab drill chaos --minutes 2 --output /tmp/chaos",
       "Exit codes: 0 nothing was lost; 1 local error; 6 something was lost, duplicated or"
           + " signed without approval."
     },

@@ -2,7 +2,7 @@ package io.countersign.deploy.cli.internal.lab;
 
 import picocli.CommandLine.Command;
 
-/** {@code countersign drill}: tests of a ring's guarantees under faults and load. */
+/** {@code countersign lab drill}: tests of a ring's guarantees under faults and load. */
 @Command(
     name = "drill",
     description = "Test a ring's guarantees under faults and load.",

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign drill coordinators}: kills coordinators and measures the failover. */
+/** {@code countersign lab drill coordinators}: kills coordinators and measures the failover. */
 @Command(
     name = "coordinators",
     description = {

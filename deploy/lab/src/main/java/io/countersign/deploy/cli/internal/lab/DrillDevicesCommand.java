@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code countersign drill devices}: hosts temporary devices for the heartbeat drill. */
+/** {@code countersign lab drill devices}: hosts temporary devices for the heartbeat drill. */
 @Command(
     name = "devices",
     hidden = true,

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign drill heartbeat}: measures how devices react to lost heartbeats. */
+/** {@code countersign lab drill heartbeat}: measures how devices react to lost heartbeats. */
 @Command(
     name = "heartbeat",
     description = {

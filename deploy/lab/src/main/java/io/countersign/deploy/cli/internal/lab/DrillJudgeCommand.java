@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign drill judge}: checks the recorded results of a chaos drill again. */
+/** {@code countersign lab drill judge}: checks the recorded results of a chaos drill again. */
 @Command(
     name = "judge",
     description = {
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 final class DrillJudgeCommand implements Callable<Integer> {
   @Mixin private HomeOptions options = new HomeOptions();
 
-  @Parameters(paramLabel = "DIR", description = "The --output directory of 'drill chaos'.")
+  @Parameters(paramLabel = "DIR", description = "The --output directory of 'lab drill chaos'.")
   private Path folder = Path.of("");
 
   @Override

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign drill load}: queues thousands of requests that wait for approval. */
+/** {@code countersign lab drill load}: queues thousands of requests that wait for approval. */
 @Command(
     name = "load",
     description = {

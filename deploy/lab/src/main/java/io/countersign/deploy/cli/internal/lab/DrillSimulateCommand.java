@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code countersign drill simulate}: runs seeded simulations of a whole ring on virtual time. */
+/**
+ * {@code countersign lab drill simulate}: runs seeded simulations of a whole ring on virtual time.
+ */
 @Command(
     name = "simulate",
     description = {
@@ -26,7 +28,7 @@ import picocli.CommandLine.Option;
       "Clients submit requests while nodes are killed, disks lose unsynced data, and the"
           + " network drops, delays, duplicates and reorders messages. The invariants are"
           + " checked after every message. The same seed gives the same run.",
-      "Example: countersign drill simulate --seeds 1000 --from 1",
+      "Example: countersign lab drill simulate --seeds 1000 --from 1",
       "Exit codes: 0 all invariants held; 1 local error; 6 one was violated, and the"
           + " seeds are printed."
     },

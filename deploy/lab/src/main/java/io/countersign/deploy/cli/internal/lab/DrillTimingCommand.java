@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign drill timing}: tests for a timing side channel on a share. */
+/** {@code countersign lab drill timing}: tests for a timing side channel on a share. */
 @Command(
     name = "timing",
     description = {

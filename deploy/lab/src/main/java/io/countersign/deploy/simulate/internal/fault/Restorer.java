@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies one device's whole directory and puts the copy back later, each before, during or after a
  * resharing. A plain copy makes the device halt until its rollback is accepted. A backup comes back
- * as {@code countersign restore} brings it, and a record has to list that.
+ * as {@code countersign backup restore} brings it, and a record has to list that.
  */
 public final class Restorer {
   /** About the number of messages with which one key is reshared. */

@@ -171,7 +171,7 @@ final class Administrator {
             was.key(), was.purpose(), name, was.algorithm(), was.mode(), was.document()));
   }
 
-  /** Gives the coordinator the records that only devices have, as {@code admin take} does. */
+  /** Gives the coordinator the records that only devices have, as {@code ring take} does. */
   private void spread() {
     List<String> records = machines.records().records();
     for (int i = 0; i < records.size(); i++) {

@@ -337,12 +337,12 @@ final class Keeping {
   /** Replaces or revokes the devices with lost locks, as the orders that stand still advise. */
   private void followAdvice() {
     List<CustodyView.Order> orders = cast.requester().orders();
-    List<String> replaced = advised(orders, "replace-device %s --with NEW");
+    List<String> replaced = advised(orders, "device replace %s --with NEW");
     if (!replaced.isEmpty()) {
       reshare("replaces, as advised, " + replaced, replaced, replaced.size());
       machines.startNewDevices();
     }
-    for (String device : advised(orders, "revoke %s")) {
+    for (String device : advised(orders, "member revoke %s")) {
       administrator.change(
           "revokes, as advised, " + device, ring -> RingChange.of(ring).revoke(device));
     }
@@ -359,8 +359,7 @@ final class Keeping {
                         order ->
                             order
                                 .text()
-                                .contains(
-                                    "'countersign admin " + command.replace("%s", device) + "'")))
+                                .contains("'countersign " + command.replace("%s", device) + "'")))
         .toList();
   }
 

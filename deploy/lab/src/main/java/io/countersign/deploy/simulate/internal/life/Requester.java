@@ -240,7 +240,7 @@ final class Requester {
     }
   }
 
-  /** Does what {@code countersign unlock} does, if there is anything to unlock. */
+  /** Does what {@code countersign key unlock} does, if there is anything to unlock. */
   void unlock(String key) {
     List<LocksView.Share> locks = locks(key).orElse(List.of());
     Ring ring = newest.get();

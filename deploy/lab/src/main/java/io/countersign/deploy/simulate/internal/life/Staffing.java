@@ -223,7 +223,7 @@ final class Staffing {
   }
 
   /**
-   * Gives the agents' node new keys. If that is refused, it first moves the cards that it holds.
+   * Gives the approvers' node new keys. If that is refused, it first moves the cards that it holds.
    */
   void replaceNode() {
     if (newKeys()) {

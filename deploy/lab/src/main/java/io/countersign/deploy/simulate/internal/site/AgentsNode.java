@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** A simulated agents' node that hosts the cards of one device's agents. */
+/** A simulated approvers' node that hosts the cards of one device's agents. */
 public final class AgentsNode extends Node {
   private static final long RESIDENT = 4096;
 

@@ -27,7 +27,7 @@ public final class Site implements AutoCloseable {
 
   /**
    * @param people the checker for a ring of people; empty for a ring of machines. People need no
-   *     agents' node that hosts machines
+   *     approvers' node that hosts machines
    */
   public Site(World world, Optional<QuorumWatch> people) {
     this.world = world;

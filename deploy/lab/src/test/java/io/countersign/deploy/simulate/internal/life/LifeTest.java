@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulates a few lives. {@code drill simulate --lives} runs others. */
+/** Simulates a few lives. {@code lab drill simulate --lives} runs others. */
 @Tag("simulation")
 class LifeTest {
   private static final List<Long> SEEDS =
