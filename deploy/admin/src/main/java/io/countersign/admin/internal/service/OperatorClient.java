@@ -1,5 +1,7 @@
 package io.countersign.admin.internal.service;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -77,7 +79,7 @@ public final class OperatorClient {
           String detail = Json.readIgnoringUnknown("answer", body, Problem.class).detail();
           throw new AdminException(reason(response.statusCode()), detail);
         }
-        return Json.readIgnoringUnknown("answer", body, type);
+        return Json.readIgnoringUnknown("answer", withStatusCode(body, type), type);
       }
     } catch (SSLException e) {
       throw new AdminException(
@@ -92,6 +94,19 @@ public final class OperatorClient {
       throw new AdminException(
           Reason.REMOTE, url + " does not answer as a crypto service: check the address");
     }
+  }
+
+  /** Adds an empty code to the status of a 0.2.0 service, as the parser requires every field. */
+  private static byte[] withStatusCode(byte[] body, Class<?> type) {
+    if (type != Status.class && type != Calls.State.class) {
+      return body;
+    }
+    JsonNode answer = Json.read("answer", body, JsonNode.class);
+    JsonNode status = type == Status.class ? answer : answer.path("service");
+    if (status instanceof ObjectNode fields && !fields.has("code")) {
+      fields.put("code", "");
+    }
+    return Json.write(answer);
   }
 
   private static Reason reason(int status) {

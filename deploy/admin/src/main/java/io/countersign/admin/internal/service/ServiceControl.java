@@ -105,12 +105,18 @@ public final class ServiceControl {
       status = service.health();
     }
     if (is(status, State.SEALED)) {
-      // The released status has no code for a refusal.
       throw new AdminException(
-          status.reason().contains(" is refused") ? Reason.REFUSED : Reason.CANNOT_SUCCEED,
+          isRefused(status) ? Reason.REFUSED : Reason.CANNOT_SUCCEED,
           status.node() + " is " + status.reason());
     }
     return new Result(Outcome.DONE, status);
+  }
+
+  private static boolean isRefused(Status status) {
+    // A 0.2.0 service sends no code.
+    return status.code().isEmpty()
+        ? status.reason().contains(" is refused")
+        : status.code().equals(Status.UNSEAL_REFUSED);
   }
 
   private static Status act(OperatorClient service, String act) throws InterruptedException {

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.Outcome;
@@ -66,8 +67,12 @@ class ServiceControlTest {
   }
 
   private static Status status(State state, String reason) {
+    return status(state, reason, Status.NONE);
+  }
+
+  private static Status status(State state, String reason, String code) {
     return new Status(
-        "service", "main", state.label(), state == State.RUNNING, reason, "", 1, 1, 0);
+        "service", "main", state.label(), state == State.RUNNING, reason, "", 1, 1, 0, code);
   }
 
   private void answer(State state, String reason) {
@@ -100,10 +105,26 @@ class ServiceControlTest {
 
   @ParameterizedTest
   @CsvSource({"request 7 is refused, REFUSED", "request 7 is expired, CANNOT_SUCCEED"})
-  void aFailedUnsealingHasAReason(String why, Reason reason) {
-    answer(State.SEALED, why);
+  void theTextDecidesForAServiceThatSendsNoCode(String why, Reason reason) {
+    answer(State.UNSEALING, "");
+    answers.add(new Answer(503, "application/json", status(State.SEALED, why)));
+    for (int i = 0; i < 2; i++) {
+      Answer next = answers.remove();
+      ObjectNode body = Json.read("answer", Json.write(next.body()), ObjectNode.class);
+      body.findParent("code").remove("code");
+      answers.add(new Answer(next.status(), next.type(), body));
+    }
+    assertThatThrownBy(() -> ServiceControl.unseal(client, Deadline.never(), lines::add))
+        .hasFieldOrPropertyWithValue("reason", reason);
+  }
 
-    assertThatThrownBy(() -> ServiceControl.unseal(client, over, lines::add))
+  @ParameterizedTest
+  @CsvSource({"unseal-refused, vetoed, REFUSED", "unseal-failed, it is refused, CANNOT_SUCCEED"})
+  void theCodeDecidesWhyUnsealingFailed(String code, String why, Reason reason) {
+    answer(State.UNSEALING, "");
+    answers.add(new Answer(503, "application/json", status(State.SEALED, why, code)));
+
+    assertThatThrownBy(() -> ServiceControl.unseal(client, Deadline.never(), lines::add))
         .hasFieldOrPropertyWithValue("reason", reason);
   }
 

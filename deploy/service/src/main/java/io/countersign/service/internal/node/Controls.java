@@ -83,7 +83,8 @@ final class Controls implements LifeCycle {
         view.request(),
         ring.sequence(),
         inForce.map(Policy::serial).orElse(0L),
-        view.calls());
+        view.calls(),
+        view.code());
   }
 
   /** Returns why applications are not served. */

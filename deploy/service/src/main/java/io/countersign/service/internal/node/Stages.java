@@ -28,12 +28,13 @@ final class Stages<K> {
   private String reason = "the service has started";
   private String nextStep = "run 'countersign service unseal'";
   private String request = "";
+  private String code = Status.NONE;
   private @Nullable Attempt attempt;
   private @Nullable K keys;
   private int calls;
 
   /** A consistent view. */
-  record View(State state, String reason, String request, int calls) {}
+  record View(State state, String reason, String request, int calls, String code) {}
 
   Stages(Consumer<LogEntry> log, Consumer<K> wipe) {
     this.log = log;
@@ -48,7 +49,7 @@ final class Stages<K> {
           case QUIESCING, STOPPED -> state.label() + ": run 'countersign service start'";
           case RUNNING -> "";
         };
-    return new View(state, why, request, calls);
+    return new View(state, why, request, calls, code);
   }
 
   /** Begins to unseal. Returns nothing if the service is not sealed. */
@@ -59,8 +60,7 @@ final class Stages<K> {
       }
       log.accept(LogEntry.of("unseal-asked", Map.of("by", by)));
       synchronized (this) {
-        state = State.UNSEALING;
-        reason = "preparing the request";
+        enter(State.UNSEALING, "preparing the request");
         attempt = new Attempt();
         return Optional.of(attempt);
       }
@@ -99,11 +99,16 @@ final class Stages<K> {
     }
 
     void fails(String why) {
+      fails(Status.UNSEAL_FAILED, why);
+    }
+
+    void fails(String failure, String why) {
       synchronized (Stages.this) {
         if (!isCurrent()) {
           return;
         }
         enter(State.SEALED, "unsealing failed: " + why);
+        code = failure;
       }
       noteSealed("unsealing failed: " + why);
     }
@@ -120,6 +125,7 @@ final class Stages<K> {
   private void enter(State next, String why) {
     state = next;
     reason = why;
+    code = Status.NONE;
     request = "";
     attempt = null;
   }

@@ -10,6 +10,8 @@ package io.countersign.service.internal.node;
  * @param record the number of the ring's record in force
  * @param policy the serial of the policy in force, or 0
  * @param calls the applications' calls that are running
+ * @param code how the last unsealing failed, or {@link #NONE}; a client leaves it empty for a 0.2.0
+ *     service, which sends no code
  */
 public record Status(
     String node,
@@ -20,4 +22,9 @@ public record Status(
     String request,
     long record,
     long policy,
-    int calls) {}
+    int calls,
+    String code) {
+  public static final String NONE = "none";
+  public static final String UNSEAL_REFUSED = "unseal-refused";
+  public static final String UNSEAL_FAILED = "unseal-failed";
+}

@@ -68,6 +68,7 @@ record Unsealer(
         if (status.hasEnded()) {
           if (!status.state().equals("completed")) {
             attempt.fails(
+                status.state().equals("refused") ? Status.UNSEAL_REFUSED : Status.UNSEAL_FAILED,
                 "request %s is %s: %s".formatted(status.id(), status.state(), status.reason()));
           }
           return attempt.isCurrent();
