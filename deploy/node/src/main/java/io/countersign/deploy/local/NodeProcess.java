@@ -1,5 +1,6 @@
 package io.countersign.deploy.local;
 
+import io.countersign.deploy.local.internal.LastExit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -77,9 +78,11 @@ public final class NodeProcess {
   /** Clears the {@code given-up} mark. */
   void tryAgain() throws IOException {
     Files.deleteIfExists(givenUpFile());
+    new LastExit(folder.run()).clear();
   }
 
-  void giveUp(String why) throws IOException {
+  void giveUp(int code, String why) throws IOException {
+    new LastExit(folder.run()).write(code);
     PrivateFiles.replace(givenUpFile(), why + "\n");
   }
 

@@ -255,7 +255,7 @@ public final class Supervisor implements AutoCloseable {
     }
     String ended = code.map(c -> "ended with exit code " + c).orElse("ended");
     if (code.isPresent() && !NodeExit.restartable(code.get())) {
-      giveUp(watched, ended);
+      giveUp(watched, code.get(), ended);
       events.accept(
           watched.node.name()
               + ": "
@@ -275,9 +275,9 @@ public final class Supervisor implements AutoCloseable {
             + " ms");
   }
 
-  private void giveUp(Watched watched, String why) {
+  private void giveUp(Watched watched, int code, String why) {
     try {
-      watched.node.giveUp(why);
+      watched.node.giveUp(code, why);
     } catch (IOException e) {
       events.accept(watched.node.name() + ": " + Causes.of(e));
     }

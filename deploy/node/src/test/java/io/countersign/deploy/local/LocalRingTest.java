@@ -115,7 +115,7 @@ class LocalRingTest {
   void aNewSupervisorTriesAgainWhatAnotherHadGivenUp() throws Exception {
     NodeProcess node = new NodeProcess(ring.node("sleeper"));
     PrivateFiles.folder(ring.node("sleeper").run());
-    node.giveUp("ended with exit code 64");
+    node.giveUp(64, "ended with exit code 64");
     Process supervisor = new ProcessBuilder(SleepingRing.command(ring)).start();
     started.add(supervisor.toHandle());
     awaitNode(supervisor);

@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.LastExit;
 import io.countersign.deploy.node.NodeExit;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,9 +32,6 @@ public final class RingStart {
   private final List<String> coordinators;
 
   private final Consumer<String> say;
-
-  /** Suffix of the supervisor's reason for abandoning a revoked node. */
-  private static final String REVOKED = "exit code " + NodeExit.REVOKED.code();
 
   private final List<String> givenUp = new ArrayList<>();
 
@@ -118,10 +116,13 @@ public final class RingStart {
   private void noteGivenUp() throws IOException {
     for (String name : ring.nodeNames()) {
       Optional<String> why = new NodeProcess(ring.node(name)).whyGivenUp();
-      if (why.isPresent() && !absent.contains(name) && why.get().endsWith(REVOKED)) {
+      if (why.isEmpty() || absent.contains(name)) {
+        continue;
+      }
+      if (new LastExit(ring.node(name).run()).is(NodeExit.REVOKED.code(), why.get())) {
         say.accept(name + " is revoked");
         absent.add(name);
-      } else if (why.isPresent() && !absent.contains(name)) {
+      } else {
         say.accept(
             "given up: %s (%s): fix the cause, then run countersign node start %s"
                 .formatted(name, why.get(), name));

@@ -8,6 +8,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.LastExit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,6 +42,15 @@ class RingStartTest {
     for (String node : List.of("amber", "basalt", "coordinator")) {
       Files.createDirectories(ring.node(node).run());
     }
+  }
+
+  @Test
+  void knowsARevokedNodeByItsExitCodeOrByAnOlderSupervisorsReason() throws Exception {
+    new LastExit(ring.node("amber").run()).write(79);
+    giveUp("amber", "ended");
+    giveUp("basalt", "ended with exit code 79");
+    new RingStart(ring, said::add).await((absent, wait) -> STATUS, LONG);
+    assertThat(said).containsExactly("amber is revoked", "basalt is revoked");
   }
 
   @Test
