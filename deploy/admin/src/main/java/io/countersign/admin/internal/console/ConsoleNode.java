@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.util.List;
@@ -77,13 +78,22 @@ public record ConsoleNode(URI url, Optional<Path> trusted) {
       String detail = SafeText.line(String.valueOf(e.getMessage()));
       throw new AdminException(
           Reason.REMOTE,
-          detail.contains("certification path")
+          isUntrusted(e)
               ? "the certificate of %s is not trusted: get it from the node's operator, and add --node-certificate FILE"
                   .formatted(url)
               : "no console answers at %s: %s".formatted(url, detail));
     } catch (IOException | GeneralSecurityException e) {
       throw new AdminException(Reason.LOCAL, String.valueOf(e.getMessage()));
     }
+  }
+
+  private static boolean isUntrusted(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertPathBuilderException) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private SSLContext tls() throws IOException, GeneralSecurityException {

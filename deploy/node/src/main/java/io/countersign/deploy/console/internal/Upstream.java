@@ -66,7 +66,8 @@ final class Upstream {
           BAD_GATEWAY,
           "unreachable",
           "%s cannot be reached%s: try again, or tell its operator"
-              .formatted(https.coordinator(), cause.find() ? " " + cause.group(1) : ""));
+              .formatted(https.coordinator(), cause.find() ? " " + cause.group(1) : ""),
+          e);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.countersign.deploy.web.internal;
 
 import akka.http.javadsl.model.StatusCode;
 import akka.http.javadsl.model.StatusCodes;
+import org.jspecify.annotations.Nullable;
 
 /** Ends a call to a {@link WebServer} with a problem document. The caller sees the message. */
 public final class Refusal extends RuntimeException {
@@ -11,7 +12,11 @@ public final class Refusal extends RuntimeException {
   private final String code;
 
   public Refusal(int status, String code, String detail) {
-    super(detail, null, false, false);
+    this(status, code, detail, null);
+  }
+
+  public Refusal(int status, String code, String detail, @Nullable Throwable cause) {
+    super(detail, cause, false, false);
     this.status = status;
     this.code = code;
   }
