@@ -59,6 +59,16 @@ public final class Hocon {
    * @param origin names the text in messages
    */
   public static Config parse(String text, String origin, Consumer<String> problems) {
+    return parse(text, origin, problems, why -> problems.accept("it is not HOCON: " + why));
+  }
+
+  /**
+   * Like {@link #parse(String, String, Consumer)}, but reports syntax errors separately.
+   *
+   * @param syntaxErrors receives the parser's message, which may quote the text
+   */
+  public static Config parse(
+      String text, String origin, Consumer<String> problems, Consumer<String> syntaxErrors) {
     try {
       if (text.lines().anyMatch(line -> line.length() > LONGEST_LINE)) {
         problems.accept("one of its lines has more than " + LONGEST_LINE + " characters");
@@ -81,8 +91,7 @@ public final class Hocon {
         problems.accept("it appends to a value with +=: write the whole value with =");
       }
     } catch (com.typesafe.config.ConfigException e) {
-      problems.accept(
-          "it is not HOCON: " + Refusal.shown(String.valueOf(e.getMessage()), LONGEST_REASON));
+      syntaxErrors.accept(Refusal.shown(String.valueOf(e.getMessage()), LONGEST_REASON));
     } catch (StackOverflowError e) { // The parser recurses once for each level.
       problems.accept("it is no configuration: it is nested thousands of levels deep");
     }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -82,14 +83,15 @@ public record ConnectionFile(
     if (!Files.exists(file)) {
       throw unusable(file, "it does not exist");
     }
+    Consumer<String> reject =
+        problem -> {
+          throw unusable(file, problem);
+        };
+    String text = Hocon.text(file, reject).orElseThrow();
     // The parser quotes its input, which may be a secret given in this file's place.
     Config config =
         Hocon.parse(
-            file,
-            problem -> {
-              throw unusable(
-                  file, problem.startsWith("it is not HOCON") ? "it has another format" : problem);
-            });
+            text, file.toString(), reject, unused -> reject.accept("it has another format"));
     try {
       return parse(config);
     } catch (com.typesafe.config.ConfigException e) {
