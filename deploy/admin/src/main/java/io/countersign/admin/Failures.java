@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.agent.CardException;
 import io.countersign.client.ClientException;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.client.internal.HeldNodes;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -27,7 +28,9 @@ final class Failures {
       throw failure(e.status() == 422 || e.status() == 403 ? Reason.REFUSED : Reason.REMOTE, e);
     } catch (EvidenceException e) {
       throw failure(Reason.INTEGRITY, e);
-    } catch (CardException | ConfigException | TlsException e) {
+    } catch (CardException e) {
+      throw failure(HeldNodes.isRemote(e) ? Reason.REMOTE : Reason.LOCAL, e);
+    } catch (ConfigException | TlsException e) {
       throw failure(Reason.LOCAL, e);
     }
   }

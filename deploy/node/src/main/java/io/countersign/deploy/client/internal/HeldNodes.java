@@ -1,5 +1,6 @@
 package io.countersign.deploy.client.internal;
 
+import io.countersign.agent.CardException;
 import io.countersign.agent.internal.held.HeldTransport;
 import io.countersign.client.ClientException;
 import java.io.IOException;
@@ -20,6 +21,12 @@ public final class HeldNodes implements HeldTransport {
 
   public static HeldNodes of(HeldAt only) {
     return new HeldNodes(() -> List.of(only));
+  }
+
+  /** Returns true if a card failed because a call to its node did. */
+  public static boolean isRemote(CardException failure) {
+    return failure.getCause() instanceof IOException lost
+        && lost.getCause() instanceof ClientException;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.countersign.client.Outcome;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.client.internal.HeldNodes;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.ceremony.CeremonyException;
@@ -130,9 +131,7 @@ public final class FailureHandler
         case INTEGRITY -> ExitCode.INTEGRITY;
       };
     }
-    if (failure instanceof CardException
-        && failure.getCause() instanceof IOException lost
-        && lost.getCause() instanceof ClientException) {
+    if (failure instanceof CardException card && HeldNodes.isRemote(card)) {
       return ExitCode.REMOTE;
     }
     if (failure instanceof ApiException api) {
