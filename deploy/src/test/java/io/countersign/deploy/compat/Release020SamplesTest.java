@@ -16,10 +16,10 @@ import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.agent.internal.console.ConsoleHistory;
 import io.countersign.agent.internal.console.KeyStoreService;
-import io.countersign.agent.internal.delegation.DelegationDesk;
-import io.countersign.agent.internal.delegation.DeskCalls;
-import io.countersign.agent.internal.delegation.DeskClient;
-import io.countersign.agent.internal.delegation.DeskHistory;
+import io.countersign.agent.internal.delegation.DelegationCalls;
+import io.countersign.agent.internal.delegation.DelegationClient;
+import io.countersign.agent.internal.delegation.DelegationHistory;
+import io.countersign.agent.internal.delegation.DelegationService;
 import io.countersign.agent.internal.factor.Totp;
 import io.countersign.agent.internal.held.ClearKey;
 import io.countersign.agent.internal.held.HeldAnswer;
@@ -555,22 +555,22 @@ class Release020SamplesTest {
     String statement =
         Statement.of("cy", Statement.APPROVE, principal, certificate, waiting, now)
             .sign(cy.serial(), cy::sign);
-    DeskHistory history = new DeskHistory();
+    DelegationHistory history = new DelegationHistory();
     samples.log(node, history).close();
-    DelegationDesk desk =
-        new DelegationDesk(
+    DelegationService desk =
+        new DelegationService(
             node,
             ring,
             samples.node(node + "/held/delegations"),
             history,
             new Host(),
             samples.clock());
-    DeskCalls.Matter matter =
-        new DeskCalls.Matter(
+    DelegationCalls.Matter matter =
+        new DelegationCalls.Matter(
             waiting.jws().text(), Octets.of(samples.bytes("waiting")), Map.of(), Map.of(), 600, "");
 
-    DeskCalls.Outcome outcome =
-        new DeskClient(ring, node, (path, call) -> desk.routes().get(path).apply(call))
+    DelegationCalls.Outcome outcome =
+        new DelegationClient(ring, node, (path, call) -> desk.routes().get(path).apply(call))
             .act(cy, statement, matter);
 
     assertThat(outcome.signers()).containsExactlyInAnyOrder(signers.split(" ", -1));
@@ -583,7 +583,7 @@ class Release020SamplesTest {
         .isEqualTo(principal);
   }
 
-  private static final class Host implements DelegationDesk.Host {
+  private static final class Host implements DelegationService.Host {
     @Override
     public void audit(LogEntry entry) {}
 

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.backup.BackupParts;
 import io.countersign.admin.internal.file.PublicKeyFile;
-import io.countersign.agent.internal.delegation.DeskParts;
+import io.countersign.agent.internal.delegation.DelegationServiceParts;
 import io.countersign.agent.internal.delegation.RoleParts;
 import io.countersign.client.FormatException;
 import io.countersign.client.ca.CertificateAuthority;
@@ -107,7 +107,7 @@ class FindingsTest {
 
   @Test
   void aDesksFileWithAFieldOutOfRange() throws IOException {
-    Map<String, Entry> parts = DeskParts.acts(ScratchFile.folder("damaged-desk"));
+    Map<String, Entry> parts = DelegationServiceParts.acts(ScratchFile.folder("damaged-desk"));
     Part copy = (Part) Objects.requireNonNull(parts.get("delegation-copy"));
     Part ballot = (Part) Objects.requireNonNull(parts.get("delegation-ballot"));
     // Each of these parts also requires that the desk's sweep survives the file.

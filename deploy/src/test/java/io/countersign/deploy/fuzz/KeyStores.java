@@ -2,7 +2,7 @@ package io.countersign.deploy.fuzz;
 
 import io.countersign.agent.internal.CardParts;
 import io.countersign.agent.internal.console.ConsoleParts;
-import io.countersign.agent.internal.delegation.DeskParts;
+import io.countersign.agent.internal.delegation.DelegationServiceParts;
 import io.countersign.agent.internal.delegation.RoleParts;
 import io.countersign.agent.internal.held.HeldParts;
 import io.countersign.deploy.console.internal.PageParts;
@@ -34,10 +34,10 @@ public final class KeyStores {
     Map<String, Entry> parts = new HashMap<>(SealedParts.parts());
     parts.putAll(HeldParts.of(folder.resolve("held"), log));
     parts.putAll(ConsoleParts.of(folder.resolve("console"), log));
-    parts.put("delegation-call", DeskParts.calls(folder.resolve("desk")));
+    parts.put("delegation-call", DelegationServiceParts.calls(folder.resolve("desk")));
     parts.put("card-file", CardParts.file());
     parts.putAll(PageParts.parts());
-    parts.putAll(DeskParts.acts(folder.resolve("acts")));
+    parts.putAll(DelegationServiceParts.acts(folder.resolve("acts")));
     Offers offers = new Offers();
     parts.putAll(offers.parts());
     parts.putAll(RoleParts.of(folder.resolve("roles"), offers.good()));

@@ -1,6 +1,6 @@
 package io.countersign.agent.internal.delegation;
 
-import io.countersign.agent.internal.delegation.DeskCalls.KeyWanted;
+import io.countersign.agent.internal.delegation.DelegationCalls.KeyWanted;
 import io.countersign.agent.internal.held.ClearKey;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.Enrolment;
@@ -55,7 +55,7 @@ final class Copies {
       Map<String, Long> waiting,
       Ring ring,
       Consumer<Copy> store) {
-    Octets context = DeskCalls.context(ring, node, copy.id());
+    Octets context = DelegationCalls.context(ring, node, copy.id());
     boolean split = copy.need() > 1;
     Pieces next = new Pieces(copy.delegates());
     byte[] kek = fresh();
@@ -90,7 +90,7 @@ final class Copies {
   KeyWanted ask(Copy copy, String person) {
     SealedBox box = copy.key().boxes().get(person);
     if (box == null) {
-      throw DeskClient.notShared(person, copy.principal());
+      throw DelegationClient.notShared(person, copy.principal());
     }
     AgreementKey recipient = questions(copy).computeIfAbsent(person, name -> AgreementKey.fresh());
     return new KeyWanted(box, Octets.of(recipient.spki()));
@@ -149,13 +149,14 @@ final class Copies {
 
   private Optional<byte[]> read(Copy copy, String person, SealedBox answer, Ring ring) {
     return Optional.ofNullable(questions(copy).get(person))
-        .filter(recipient -> !answer.equals(DeskCalls.NO_KEY))
-        .flatMap(recipient -> answer.open(recipient, DeskCalls.context(ring, node, copy.id())));
+        .filter(recipient -> !answer.equals(DelegationCalls.NO_KEY))
+        .flatMap(
+            recipient -> answer.open(recipient, DelegationCalls.context(ring, node, copy.id())));
   }
 
   /** Wipes the key-encrypting key. */
   private Optional<ClearKey> unwrap(Copy copy, byte[] kek, Ring ring) {
-    byte[] context = DeskCalls.context(ring, node, copy.id()).toByteArray();
+    byte[] context = DelegationCalls.context(ring, node, copy.id()).toByteArray();
     try {
       return ClearKey.unwrap(copy.principal(), copy.key().wrapped(), kek, context);
     } finally {

@@ -1,7 +1,7 @@
 package io.countersign.agent.internal.delegation;
 
 import io.countersign.agent.ApproverCard;
-import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Name;
@@ -112,7 +112,7 @@ record Copy(
   }
 
   String id() {
-    return DeskCalls.copyId(principal, terms().map(DelegationCertificate::id).orElse(""));
+    return DelegationCalls.copyId(principal, terms().map(DelegationCertificate::id).orElse(""));
   }
 
   /** Returns the number of people who must act together. */

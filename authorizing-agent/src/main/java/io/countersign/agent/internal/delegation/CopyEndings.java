@@ -1,6 +1,6 @@
 package io.countersign.agent.internal.delegation;
 
-import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.LogEntry;
 import java.time.Duration;
@@ -19,16 +19,16 @@ final class CopyEndings {
   private static final String USED_UP = "is used up: its count was ";
   private static final Duration TIDY_EVERY = Duration.ofHours(1);
 
-  private final DeskFolder folder;
-  private final DeskHistory history;
+  private final DelegationFolder folder;
+  private final DelegationHistory history;
   private final Copies copies;
   private final Consumer<LogEntry> audit;
   private final InstantSource clock;
   private Instant tidied = Instant.EPOCH;
 
   CopyEndings(
-      DeskFolder folder,
-      DeskHistory history,
+      DelegationFolder folder,
+      DelegationHistory history,
       Copies copies,
       Consumer<LogEntry> audit,
       InstantSource clock) {
@@ -79,7 +79,7 @@ final class CopyEndings {
     Copy ended = copy.ending(reason, last);
     Map<String, Object> fields = copy.logFields(Map.of("reason", reason));
     copy.terms().ifPresent(terms -> fields.put("until", terms.until()));
-    audit.accept(LogEntry.of(DeskHistory.ENDED, fields));
+    audit.accept(LogEntry.of(DelegationHistory.ENDED, fields));
     folder.write(ended);
     copies.forget(copy);
     return ended;

@@ -2,8 +2,8 @@ package io.countersign.agent.internal.delegation;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
-import io.countersign.agent.internal.delegation.DeskCalls.Matter;
-import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.agent.internal.delegation.DelegationCalls.Matter;
+import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;

@@ -97,7 +97,10 @@ final class Signable {
         .orElseGet(() -> Json.read(CHECK, payload, Dissent.class).agent());
   }
 
-  /** A plain delegate signs in another's name. Every other delegation is signed by the desk. */
+  /**
+   * A plain delegate signs in another's name. Every other delegation is signed by the delegation
+   * service.
+   */
   private static String author(String agent, Via via) {
     if (via.equals(Via.NONE)) {
       return agent;

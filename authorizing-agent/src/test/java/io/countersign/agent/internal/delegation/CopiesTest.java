@@ -15,13 +15,13 @@ class CopiesTest {
   void onlyTheRightKeyUsesUpAQuestion() {
     Ring ring = TestRing.of(2, 3).freshRing();
     Copies copies = new Copies("agents-1");
-    Octets context = DeskCalls.context(ring, "agents-1", DeskCalls.copyId("desk", ""));
+    Octets context = DelegationCalls.context(ring, "agents-1", DelegationCalls.copyId("desk", ""));
     byte[] kek = Octets.EMPTY.sha256().toByteArray();
     try (ClearKey key = ClearKey.generate("desk", 2048)) {
       Octets wrapped = key.wrap(kek, context.toByteArray());
       Copy copy =
           Copy.of(key, "", "")
-              .with(new Copy.Wrapping(wrapped, Map.of("bo", DeskCalls.NO_KEY), Map.of()));
+              .with(new Copy.Wrapping(wrapped, Map.of("bo", DelegationCalls.NO_KEY), Map.of()));
       Octets recipient = copies.ask(copy, "bo").recipient();
       SealedBox right = SealedBox.seal(recipient, context, kek);
 

@@ -12,7 +12,7 @@ import io.countersign.agent.HostedAgent;
 import io.countersign.agent.PinFile;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.console.ConsoleHistory;
-import io.countersign.agent.internal.delegation.DeskHistory;
+import io.countersign.agent.internal.delegation.DelegationHistory;
 import io.countersign.agent.internal.held.HeldHistory;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
@@ -96,7 +96,7 @@ final class AgentsPart implements NodePart {
     AgentSetup.requireFitting(config.node(), keys.ring(), keys.identity(), seats, people);
     ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock);
     HeldHistory held = new HeldHistory();
-    DeskHistory desk = new DeskHistory();
+    DelegationHistory desk = new DelegationHistory();
     ConsoleHistory accounts = new ConsoleHistory();
     LogMemory memory = history.and(held).and(desk).and(accounts);
     RecordMark records = new RecordMark();

@@ -1,9 +1,9 @@
 package io.countersign.deploy.node;
 
 import io.countersign.agent.internal.CardLocation;
-import io.countersign.agent.internal.delegation.DelegationDesk;
-import io.countersign.agent.internal.delegation.DeskCalls;
-import io.countersign.agent.internal.delegation.DeskHistory;
+import io.countersign.agent.internal.delegation.DelegationCalls;
+import io.countersign.agent.internal.delegation.DelegationHistory;
+import io.countersign.agent.internal.delegation.DelegationService;
 import io.countersign.agent.internal.held.ClearKey;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.agent.internal.held.HeldHistory;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /** The held-key service of an approvers' node, with its listener. */
 final class HeldKeysPart implements AutoCloseable {
   private final HeldKeyService service;
-  private final DelegationDesk desk;
+  private final DelegationService desk;
   private final NodeListener listener;
   private final Sweeper sweeper;
 
@@ -44,7 +44,7 @@ final class HeldKeysPart implements AutoCloseable {
       NodeKeys keys,
       NodeLog log,
       HeldHistory history,
-      DeskHistory counts,
+      DelegationHistory counts,
       Clock clock)
       throws IOException {
     HeldFolder folder = new HeldFolder(config.folder());
@@ -64,14 +64,14 @@ final class HeldKeysPart implements AutoCloseable {
                   CardLocation.KEY_BITS));
       Path copies = config.folder().resolve("delegations");
       desk =
-          new DelegationDesk(
+          new DelegationService(
               node, keys.ring(), copies, counts, new DeskHost(service, clock), clock);
       service.attach(desk);
       Map<String, NodeListener.Route> routes = new HashMap<>();
       desk.routes()
           .forEach(
               (path, handler) ->
-                  routes.put(path, new NodeListener.Route(DeskCalls.MAX_BYTES, handler)));
+                  routes.put(path, new NodeListener.Route(DelegationCalls.MAX_BYTES, handler)));
       routes.put(
           HeldTransport.PATH, new NodeListener.Route(HeldKeyService.MAX_CALL_BYTES, service::call));
       listener =
@@ -90,7 +90,7 @@ final class HeldKeysPart implements AutoCloseable {
     sweeper = new Sweeper("held-keys", this::sweep);
   }
 
-  private record DeskHost(HeldKeyService service, Clock clock) implements DelegationDesk.Host {
+  private record DeskHost(HeldKeyService service, Clock clock) implements DelegationService.Host {
     @Override
     public void audit(LogEntry entry) {
       service.audit(entry);

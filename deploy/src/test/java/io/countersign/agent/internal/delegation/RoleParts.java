@@ -1,9 +1,9 @@
 package io.countersign.agent.internal.delegation;
 
-import io.countersign.agent.internal.delegation.DeskCalls.KeyWanted;
-import io.countersign.agent.internal.delegation.DeskCalls.Matter;
-import io.countersign.agent.internal.delegation.DeskCalls.NewRole;
-import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.agent.internal.delegation.DelegationCalls.KeyWanted;
+import io.countersign.agent.internal.delegation.DelegationCalls.Matter;
+import io.countersign.agent.internal.delegation.DelegationCalls.NewRole;
+import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.agent.internal.held.ClearKey;
 import io.countersign.deploy.fuzz.Entry;
 import io.countersign.deploy.fuzz.Form;
@@ -37,15 +37,17 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Fuzz targets for a delegation desk's steps that use a key, a role's files, and the answers. */
-public final class RoleParts implements DelegationDesk.Host {
+/**
+ * Fuzz targets for a delegation service's steps that use a key, a role's files, and the answers.
+ */
+public final class RoleParts implements DelegationService.Host {
   private static final String ROLE = "duty";
   private static final NewRole NEW_ROLE =
       new NewRole(ROLE, List.of("bo", "cy"), "127.0.0.1:7443", "invitation");
 
   private final Ring ring = People.RING.snapshot();
   private final Octets context =
-      DeskCalls.context(ring, KeyStores.NODE, DeskCalls.copyId(ROLE, ""));
+      DelegationCalls.context(ring, KeyStores.NODE, DelegationCalls.copyId(ROLE, ""));
   private final Path folder;
   private final Octets wrapped;
 
@@ -61,8 +63,9 @@ public final class RoleParts implements DelegationDesk.Host {
    */
   public static Map<String, Entry> of(Path folder, String offer) throws IOException {
     RoleParts parts = new RoleParts(folder);
-    DelegationDesk desk = parts.desk(parts.ring, folder.resolve("held"));
-    parts.enrol(call(desk, DeskCalls.ROLE, NEW_ROLE, DeskCalls.RoleKey.class).enrolment());
+    DelegationService desk = parts.desk(parts.ring, folder.resolve("held"));
+    parts.enrol(
+        call(desk, DelegationCalls.ROLE, NEW_ROLE, DelegationCalls.RoleKey.class).enrolment());
     Map<String, Entry> all = parts.files();
     all.putAll(
         Map.of(
@@ -87,8 +90,9 @@ public final class RoleParts implements DelegationDesk.Host {
     return ClearKey.unwrap(name, wrapped, new byte[32], context.toByteArray()).orElseThrow();
   }
 
-  private DelegationDesk desk(Ring of, Path files) {
-    return new DelegationDesk(KeyStores.NODE, of, files, new DeskHistory(), this, Scene.CLOCK);
+  private DelegationService desk(Ring of, Path files) {
+    return new DelegationService(
+        KeyStores.NODE, of, files, new DelegationHistory(), this, Scene.CLOCK);
   }
 
   private void enrol(String enrolment) {
@@ -113,34 +117,37 @@ public final class RoleParts implements DelegationDesk.Host {
   /** Returns a part for the call that makes a role's key, at a node that takes any invitation. */
   private Part roles() {
     Path files = folder.resolve("new");
-    DelegationDesk desk = desk(People.RING, files);
+    DelegationService desk = desk(People.RING, files);
     return Part.json(
             json -> {
               ScratchFile.remove(files);
-              Part.accepted(post(desk, DeskCalls.ROLE, json).length > 0);
+              Part.accepted(post(desk, DelegationCalls.ROLE, json).length > 0);
             },
             NEW_ROLE)
-        .upTo(DeskCalls.MAX_BYTES);
+        .upTo(DelegationCalls.MAX_BYTES);
   }
 
   /** Returns a part for the key-encrypting key that a holder seals to the desk. */
-  private Part keys(DelegationDesk desk) {
-    DeskFolder files = new DeskFolder(folder.resolve("held"));
-    Copy first = files.copy(DeskCalls.copyId(ROLE, "")).orElseThrow();
+  private Part keys(DelegationService desk) {
+    DelegationFolder files = new DelegationFolder(folder.resolve("held"));
+    Copy first = files.copy(DelegationCalls.copyId(ROLE, "")).orElseThrow();
     return Part.of(
         Form.OCTETS,
         kek -> {
           files.write(first); // Each use replaces the key-encrypting key.
           Outcome outcome =
               supplying(
-                  desk, DeskCalls.SHARE, key -> new DeskCalls.Share(ROLE, "bo", key), box -> kek);
+                  desk,
+                  DelegationCalls.SHARE,
+                  key -> new DelegationCalls.Share(ROLE, "bo", key),
+                  box -> kek);
           Part.accepted(outcome.wanted().isEmpty());
         },
         open("bo", Objects.requireNonNull(first.key().boxes().get("bo"))));
   }
 
   /** Returns a part for what goes with a statement that makes the key approve or refuse. */
-  private Part signing(DelegationDesk desk, String offer) {
+  private Part signing(DelegationService desk, String offer) {
     TestDelegation made = new TestDelegation(People.CARDS, ring);
     List<String> statements =
         List.of(
@@ -163,21 +170,23 @@ public final class RoleParts implements DelegationDesk.Host {
               Outcome outcome =
                   supplying(
                       desk,
-                      DeskCalls.ACT,
-                      key -> new DeskCalls.Act(statement, matter, key),
+                      DelegationCalls.ACT,
+                      key -> new DelegationCalls.Act(statement, matter, key),
                       box -> open(Statement.read(statement).agent(), box));
               Part.accepted(!outcome.signed().isEmpty());
             },
             Part.numbered(statements, either -> Json.write(good)))
-        .upTo(DeskCalls.MAX_BYTES);
+        .upTo(DelegationCalls.MAX_BYTES);
   }
 
   /** Returns parts for a role's files, on which a holder's approval makes the key sign. */
   private Map<String, Entry> files() throws IOException {
     Path source = folder.resolve("used");
-    new DeskFolder(source)
+    new DelegationFolder(source)
         .write(
-            new DeskFolder(folder.resolve("held")).copy(DeskCalls.copyId(ROLE, "")).orElseThrow());
+            new DelegationFolder(folder.resolve("held"))
+                .copy(DelegationCalls.copyId(ROLE, ""))
+                .orElseThrow());
     String statement =
         new TestDelegation(People.CARDS, ring)
             .via(Statement.APPROVE, ROLE, "", Scene.REQUEST, "bo")
@@ -191,18 +200,18 @@ public final class RoleParts implements DelegationDesk.Host {
             Map.of(),
             60,
             "");
-    Consumer<DelegationDesk> approve =
+    Consumer<DelegationService> approve =
         desk -> {
           Outcome outcome =
               supplying(
                   desk,
-                  DeskCalls.ACT,
-                  key -> new DeskCalls.Act(statement, matter, key),
+                  DelegationCalls.ACT,
+                  key -> new DelegationCalls.Act(statement, matter, key),
                   box -> box.open(People.CARDS.agreement("bo"), context).orElse(new byte[32]));
           Part.accepted(!outcome.signed().isEmpty());
         };
     approve.accept(desk(ring, source)); // Writes the ballot.
-    return DeskParts.files("role", source, ring, approve::accept);
+    return DelegationServiceParts.files("role", source, ring, approve::accept);
   }
 
   /** Returns a part for the first answer that a holder gets from a desk. */
@@ -216,7 +225,7 @@ public final class RoleParts implements DelegationDesk.Host {
         json -> {
           Queue<byte[]> answers = new ArrayDeque<>(List.of(json, Json.write(Outcome.NOTHING)));
           try (ClearKey card = generate(ROLE, "")) {
-            new DeskClient(ring, KeyStores.NODE, (path, call) -> answers.remove())
+            new DelegationClient(ring, KeyStores.NODE, (path, call) -> answers.remove())
                 .share(card, ROLE);
           }
         },
@@ -229,11 +238,11 @@ public final class RoleParts implements DelegationDesk.Host {
 
   /** Makes a call, and repeats it with a key-encrypting key if the desk asks for one. */
   private Outcome supplying(
-      DelegationDesk desk,
+      DelegationService desk,
       String path,
       Function<SealedBox, Object> body,
       Function<SealedBox, byte[]> kek) {
-    Outcome first = call(desk, path, body.apply(DeskCalls.NO_KEY), Outcome.class);
+    Outcome first = call(desk, path, body.apply(DelegationCalls.NO_KEY), Outcome.class);
     if (first.wanted().isEmpty()) {
       return first;
     }
@@ -242,11 +251,11 @@ public final class RoleParts implements DelegationDesk.Host {
     return call(desk, path, body.apply(key), Outcome.class);
   }
 
-  private static <T> T call(DelegationDesk desk, String path, Object body, Class<T> answer) {
+  private static <T> T call(DelegationService desk, String path, Object body, Class<T> answer) {
     return Json.read("fuzz", post(desk, path, Json.write(body)), answer);
   }
 
-  private static byte[] post(DelegationDesk desk, String path, byte[] json) {
+  private static byte[] post(DelegationService desk, String path, byte[] json) {
     return Objects.requireNonNull(desk.routes().get(path)).apply(json);
   }
 }

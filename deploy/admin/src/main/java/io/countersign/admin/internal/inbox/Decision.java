@@ -2,7 +2,7 @@ package io.countersign.admin.internal.inbox;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
-import io.countersign.agent.internal.delegation.DeskCalls;
+import io.countersign.agent.internal.delegation.DelegationCalls;
 import io.countersign.deploy.review.internal.SafeText;
 import java.util.Map;
 
@@ -12,7 +12,7 @@ import java.util.Map;
  * @param sheet the request with its latest state
  * @param signing what the card or the node signed, or which delegates it still waits for
  */
-public record Decision(Sheet sheet, DeskCalls.Outcome signing) {
+public record Decision(Sheet sheet, DelegationCalls.Outcome signing) {
   private static final int LONGEST_NOTE = 600;
 
   /** Returns true if more delegates must sign before the decision counts. */
@@ -36,7 +36,7 @@ public record Decision(Sheet sheet, DeskCalls.Outcome signing) {
         : sheet.json();
   }
 
-  static void reportNotes(DeskCalls.Outcome signing, Listener listener) {
+  static void reportNotes(DelegationCalls.Outcome signing, Listener listener) {
     signing.notes().forEach(note -> listener.progress(SafeText.line(note, LONGEST_NOTE)));
   }
 }

@@ -2,7 +2,7 @@ package io.countersign.admin.internal.policy;
 
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.agent.internal.delegation.DeskClient;
+import io.countersign.agent.internal.delegation.DelegationClient;
 import io.countersign.client.ClientException;
 import io.countersign.deploy.client.internal.Delegating;
 import io.countersign.deploy.client.internal.HeldAt;
@@ -137,7 +137,7 @@ public record RoleChange(
       throws IOException, InterruptedException {
     String host = Names.party(ring, Role.AGENTS, holder.node().orElseGet(() -> onlyNode(ring)));
     String address = holder.address(host);
-    DeskClient desk = Delegating.desk(ring, HeldAt.of(ring, host, address));
+    DelegationClient desk = Delegating.desk(ring, HeldAt.of(ring, host, address));
     Optional<String> jws = desk.role(name, people, address, "");
     if (jws.isEmpty()) {
       jws = desk.role(name, people, address, holder.invitationCode(host));

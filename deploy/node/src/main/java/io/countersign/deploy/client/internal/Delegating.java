@@ -2,9 +2,9 @@ package io.countersign.deploy.client.internal;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.delegation.Authority;
-import io.countersign.agent.internal.delegation.DeskCalls;
-import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
-import io.countersign.agent.internal.delegation.DeskClient;
+import io.countersign.agent.internal.delegation.DelegationCalls;
+import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
+import io.countersign.agent.internal.delegation.DelegationClient;
 import io.countersign.agent.internal.held.HeldCard;
 import io.countersign.client.ClientException;
 import io.countersign.coordinator.internal.delegation.DelegationView;
@@ -42,13 +42,13 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
 
   @FunctionalInterface
   private interface DeskCall<T> {
-    T on(DeskClient desk) throws InterruptedException;
+    T on(DelegationClient desk) throws InterruptedException;
   }
 
-  /** Returns the client of the desk at a node's service. */
-  public static DeskClient desk(Ring ring, HeldAt at) {
+  /** Returns the client of the delegation service at a node's service. */
+  public static DelegationClient desk(Ring ring, HeldAt at) {
     HeldConnection connection = new HeldConnection(at);
-    return new DeskClient(
+    return new DelegationClient(
         ring,
         at.node(),
         (path, json) -> {
@@ -82,7 +82,8 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
   }
 
   /** Signs this card's statement and submits it to the node that has the key. */
-  public Outcome act(Authority authority, String act, SignedRequest signed, DeskCalls.Matter matter)
+  public Outcome act(
+      Authority authority, String act, SignedRequest signed, DelegationCalls.Matter matter)
       throws InterruptedException {
     String statement = authority.statement(card, act, signed, clock.instant());
     return atNode(authority.acting().principal(), desk -> desk.act(card, statement, matter));
@@ -195,7 +196,7 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
       try {
         return call.on(desk(ring, HeldAt.of(ring, node, all.address(node).orElseThrow())));
       } catch (ClientException e) {
-        if (e.status() != 0 && !e.code().equals(DeskCalls.UNKNOWN)) {
+        if (e.status() != 0 && !e.code().equals(DelegationCalls.UNKNOWN)) {
           throw e;
         }
         failures.add(e);

@@ -1,7 +1,7 @@
 package io.countersign.deploy.client.internal;
 
 import io.countersign.agent.ApproverCard;
-import io.countersign.agent.internal.delegation.DeskCalls;
+import io.countersign.agent.internal.delegation.DelegationCalls;
 import io.countersign.client.ClientException;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -50,7 +50,7 @@ public record NodeRevocation(
         HeldAt at = HeldAt.of(ring, node, all.address(node).orElseThrow());
         certificates.addAll(Delegating.desk(ring, at).revoke(revocation));
       } catch (ClientException e) {
-        if (!e.code().equals(DeskCalls.UNKNOWN)) {
+        if (!e.code().equals(DelegationCalls.UNKNOWN)) {
           failures.add(
               new ClientException(
                   e.code(),

@@ -4,7 +4,7 @@ import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.inbox.Decision;
 import io.countersign.admin.internal.inbox.Dissents;
 import io.countersign.admin.internal.inbox.Sheet;
-import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.SafeText;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * The counted uses, the ends of certificates and the withdrawals, replayed from the audit log, so
  * that an older file undoes none. Thread-safe.
  */
-public final class DeskHistory implements LogMemory {
+public final class DelegationHistory implements LogMemory {
   static final String ENDED = "delegation-ended";
   static final String STATEMENT = "delegation-statement";
   private static final String COUNTED = "delegation-counted";

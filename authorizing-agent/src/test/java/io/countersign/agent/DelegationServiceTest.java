@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.agent.internal.CardAgreement;
-import io.countersign.agent.internal.delegation.DelegationDesk;
-import io.countersign.agent.internal.delegation.DeskCalls.Matter;
-import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
-import io.countersign.agent.internal.delegation.DeskClient;
-import io.countersign.agent.internal.delegation.DeskHistory;
+import io.countersign.agent.internal.delegation.DelegationCalls.Matter;
+import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
+import io.countersign.agent.internal.delegation.DelegationClient;
+import io.countersign.agent.internal.delegation.DelegationHistory;
+import io.countersign.agent.internal.delegation.DelegationService;
 import io.countersign.agent.internal.held.ClearKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Delegations;
@@ -60,8 +60,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the real client against the desk, without a network. */
-class DelegationDeskTest {
+/** Runs the real client against the delegation service, without a network. */
+class DelegationServiceTest {
   private static final String NODE = "agents-1";
   private static final String APPROVE = Statement.APPROVE;
   private static final Instant UNTIL = Asking.NOW.plusSeconds(1800);
@@ -79,16 +79,16 @@ class DelegationDeskTest {
   private final List<byte[]> calls = new ArrayList<>();
   private final List<String> records = new ArrayList<>(List.of(Asking.RING.text()));
   private final List<String> submitted = new ArrayList<>();
-  private DeskHistory history = new DeskHistory();
+  private DelegationHistory history = new DelegationHistory();
   private long validFor = 3600;
   private final Path folder;
   private Instant now = Asking.NOW;
   private String unloggable = "";
   private boolean usable = true;
-  private DelegationDesk desk;
-  private final DeskClient client = new DeskClient(ring, NODE, this::post);
+  private DelegationService desk;
+  private final DelegationClient client = new DelegationClient(ring, NODE, this::post);
 
-  DelegationDeskTest(@TempDir Path folder) {
+  DelegationServiceTest(@TempDir Path folder) {
     this.folder = folder;
     this.desk = started();
   }
@@ -351,7 +351,7 @@ class DelegationDeskTest {
   void anAcceptedRollbackEndsEveryEarlierSubstitution() {
     String counted = delegate(1, 5);
     String unlimited = install(1, 0);
-    DeskHistory earlier = new DeskHistory();
+    DelegationHistory earlier = new DelegationHistory();
     earlier.accept(LogRecord.of(now, LogEntry.of(Rollback.ACCEPTED, Map.of())));
 
     earlier.records(now).orElseThrow().forEach(history::accept);
@@ -409,7 +409,7 @@ class DelegationDeskTest {
 
   private void restartFromSnapshot() {
     Stream<LogRecord> snapshot = history.records(now).orElseThrow();
-    history = new DeskHistory();
+    history = new DelegationHistory();
     snapshot.forEach(history::accept);
     desk = started();
   }
@@ -603,7 +603,7 @@ class DelegationDeskTest {
     }
   }
 
-  /** Starts the web page, with this desk and a coordinator that has one request. */
+  /** Starts the web page, with this delegation service and a coordinator that has one request. */
   private PageScript page(String principal, String certificate) throws IOException {
     SigningRequest request = REQUEST.request();
     ObjectNode view = Json.read("test", Json.write(request), ObjectNode.class);
@@ -745,11 +745,11 @@ class DelegationDeskTest {
     return Objects.requireNonNull(desk.routes().get(path)).apply(json);
   }
 
-  private DelegationDesk started() {
-    return new DelegationDesk(NODE, ring, folder, history, new TestHost(), () -> now);
+  private DelegationService started() {
+    return new DelegationService(NODE, ring, folder, history, new TestHost(), () -> now);
   }
 
-  private final class TestHost implements DelegationDesk.Host {
+  private final class TestHost implements DelegationService.Host {
     @Override
     public void audit(LogEntry entry) {
       if (entry.kind().equals(unloggable)) {

@@ -1,6 +1,6 @@
 package io.countersign.agent.internal.delegation;
 
-import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.agent.internal.held.ClearKey;
 import io.countersign.agent.internal.held.HeldKeyService;
 import io.countersign.protocol.evidence.Dissent;
@@ -30,13 +30,15 @@ import java.util.function.UnaryOperator;
  * Uses held keys for delegates (M32) and for the holders of roles (M34). It serves one call at a
  * time. Each change is logged, then synced, then answered, and every call can be repeated.
  */
-public final class DelegationDesk implements HeldKeyService.Hooks {
+public final class DelegationService implements HeldKeyService.Hooks {
   /** The most certificates of one person that have a copy of the key at a time. */
   private static final int MAX_OPEN = 16;
 
   private static final int MAX_HOLDERS = 32;
 
-  /** The node around the desk. Its methods must not lock the {@link HeldKeyService}. */
+  /**
+   * The node around the delegation service. Its methods must not lock the {@link HeldKeyService}.
+   */
   public interface Host {
     /** As {@link HeldKeyService#audit}. */
     void audit(LogEntry entry);
@@ -50,8 +52,8 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
 
   private final String node;
   private final Ring current;
-  private final DeskFolder folder;
-  private final DeskHistory history;
+  private final DelegationFolder folder;
+  private final DelegationHistory history;
   private final Host host;
   private final InstantSource clock;
   private final Copies copies;
@@ -60,11 +62,16 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   /**
    * @param history must receive every entry of the node's audit log
    */
-  public DelegationDesk(
-      String node, Ring ring, Path folder, DeskHistory history, Host host, InstantSource clock) {
+  public DelegationService(
+      String node,
+      Ring ring,
+      Path folder,
+      DelegationHistory history,
+      Host host,
+      InstantSource clock) {
     this.node = node;
     this.current = ring;
-    this.folder = new DeskFolder(folder);
+    this.folder = new DelegationFolder(folder);
     this.history = history;
     this.host = host;
     this.clock = clock;
@@ -75,10 +82,10 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   /** Returns the handlers by path. They take untrusted JSON and throw {@link EvidenceException}. */
   public Map<String, UnaryOperator<byte[]>> routes() {
     return Map.of(
-        DeskCalls.ACT, route(DeskCalls.Act.class, this::act),
-        DeskCalls.REVOKE, route(DeskCalls.Revoke.class, this::revoke),
-        DeskCalls.ROLE, route(DeskCalls.NewRole.class, this::role),
-        DeskCalls.SHARE, route(DeskCalls.Share.class, this::share));
+        DelegationCalls.ACT, route(DelegationCalls.Act.class, this::act),
+        DelegationCalls.REVOKE, route(DelegationCalls.Revoke.class, this::revoke),
+        DelegationCalls.ROLE, route(DelegationCalls.NewRole.class, this::role),
+        DelegationCalls.SHARE, route(DelegationCalls.Share.class, this::share));
   }
 
   private static <T> UnaryOperator<byte[]> route(Class<T> type, Function<T, Object> handler) {
@@ -132,7 +139,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
     return copy.certificate().getBytes(StandardCharsets.US_ASCII);
   }
 
-  private synchronized Outcome act(DeskCalls.Act call) {
+  private synchronized Outcome act(DelegationCalls.Act call) {
     Ring ring = current.snapshot();
     Statement said = Statement.read(call.statement());
     Copy copy = copy(said.principal(), said.certificate(), ring);
@@ -161,7 +168,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
     if (!ballot.equals(before)) {
       host.audit(
           LogEntry.of(
-              DeskHistory.STATEMENT,
+              DelegationHistory.STATEMENT,
               said.request(),
               copy.logFields(
                   Map.of(
@@ -255,7 +262,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
       folder.write(copy, ballot.asApproved());
       Copy counted = copy.counting(ballot.request());
       if (!counted.equals(copy)) {
-        host.audit(DeskHistory.counted(copy.terms().orElseThrow(), ballot.request()));
+        host.audit(DelegationHistory.counted(copy.terms().orElseThrow(), ballot.request()));
       }
       copy = counted;
     }
@@ -279,7 +286,7 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   }
 
   /** Ignores the revocation's end date, which a caller with only the id cannot know. */
-  private synchronized Outcome revoke(DeskCalls.Revoke call) {
+  private synchronized Outcome revoke(DelegationCalls.Revoke call) {
     Ring ring = current.snapshot();
     Revocation revocation = Revocation.verified(call.revocation(), ring);
     Copy copy = copy(revocation.principal(), revocation.certificate(), ring);
@@ -294,15 +301,15 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
   }
 
   /** Until a record has the role, its command is repeated and must get the same key. */
-  private synchronized DeskCalls.RoleKey role(DeskCalls.NewRole call) {
+  private synchronized DelegationCalls.RoleKey role(DelegationCalls.NewRole call) {
     Ring ring = current.snapshot();
-    Optional<Copy> known = folder.copy(DeskCalls.copyId(call.name(), ""));
+    Optional<Copy> known = folder.copy(DelegationCalls.copyId(call.name(), ""));
     require(
         ring.agent(call.name()).isEmpty(),
         "delegation:role",
         "the name " + call.name() + " is taken: choose another");
     if (call.invitation().isEmpty()) {
-      return new DeskCalls.RoleKey(
+      return new DelegationCalls.RoleKey(
           known
               .filter(copy -> copy.key().boxes().keySet().equals(Set.copyOf(call.holders())))
               .map(Copy::enrolment)
@@ -325,12 +332,12 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
       Copy copy = Copy.of(key, "", enrolment.held(node, call.service()).sign(key::sign));
       host.audit(LogEntry.of("role-created", copy.logFields(Map.of("holders", call.holders()))));
       wrap(copy, key, call.holders(), ring);
-      return new DeskCalls.RoleKey(copy.enrolment());
+      return new DelegationCalls.RoleKey(copy.enrolment());
     }
   }
 
   /** Needs no signature: only a holder can supply the key, and it goes only to the record's. */
-  private synchronized Outcome share(DeskCalls.Share call) {
+  private synchronized Outcome share(DelegationCalls.Share call) {
     Ring ring = current.snapshot();
     Copy copy = copy(call.role(), "", ring);
     requireInForce(copy);
@@ -372,13 +379,13 @@ public final class DelegationDesk implements HeldKeyService.Hooks {
 
   private Copy copy(String principal, String certificate, Ring ring) {
     return folder
-        .copy(DeskCalls.copyId(principal, certificate))
+        .copy(DelegationCalls.copyId(principal, certificate))
         .map(history::completed)
         .map(copy -> endings.endIfDue(copy, ring))
         .orElseThrow(
             () ->
                 new EvidenceException(
-                    DeskCalls.UNKNOWN,
+                    DelegationCalls.UNKNOWN,
                     "node %s has no key for this delegation of %s: it has ended, or must be made again"
                         .formatted(node, principal)));
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The paths and JSON bodies of a node's delegation calls. */
-public final class DeskCalls {
+public final class DelegationCalls {
   /** Takes an {@link Act} and returns an {@link Outcome}. */
   static final String ACT = "/v1/delegation/act";
 
@@ -30,7 +30,7 @@ public final class DeskCalls {
 
   static final SealedBox NO_KEY = new SealedBox(Octets.EMPTY, Octets.EMPTY);
 
-  private DeskCalls() {}
+  private DelegationCalls() {}
 
   /**
    * The request that a delegate decides on. The node verifies all of it.

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-class DeskFolderTest {
+class DelegationFolderTest {
   @Test
   void aDamagedCopyIsSkippedAndNamedOnce(@TempDir Path path) throws IOException {
     Path damaged = Files.writeString(path.resolve("one.copy"), "{\"v\":");
-    DeskFolder folder = new DeskFolder(path);
-    Logger logger = (Logger) LoggerFactory.getLogger(DeskFolder.class);
+    DelegationFolder folder = new DelegationFolder(path);
+    Logger logger = (Logger) LoggerFactory.getLogger(DelegationFolder.class);
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
     logger.setLevel(Level.WARN);

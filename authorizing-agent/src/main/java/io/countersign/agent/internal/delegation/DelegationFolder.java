@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * The desk's files: {@code ID.copy} for each copy, and {@code ID.REQUEST.ballot} for each request.
- * Every write is atomic and synced. Methods throw {@link UncheckedIOException}.
+ * The delegation service's files: {@code ID.copy} for each copy, and {@code ID.REQUEST.ballot} for
+ * each request. Every write is atomic and synced. Methods throw {@link UncheckedIOException}.
  */
-final class DeskFolder {
+final class DelegationFolder {
   private static final String COPY = ".copy";
   private static final String BALLOT = ".ballot";
   private static final String CHECK = "delegation:stored";
@@ -36,25 +36,25 @@ final class DeskFolder {
     T run() throws IOException;
   }
 
-  DeskFolder(Path folder) {
+  DelegationFolder(Path folder) {
     this.folder = folder;
   }
 
   Optional<Copy> copy(String id) {
-    return read(folder.resolve(id + COPY), DeskFolder::parseCopy);
+    return read(folder.resolve(id + COPY), DelegationFolder::parseCopy);
   }
 
   /** Returns the copies that can be read, so that one damaged file does not stop the sweep. */
   List<Copy> copies() {
     return files(COPY).stream()
-        .flatMap(file -> readable(file, DeskFolder::parseCopy).stream())
+        .flatMap(file -> readable(file, DelegationFolder::parseCopy).stream())
         .toList();
   }
 
   DelegateStatements ballot(Copy copy, SignedRequest signed) {
     Path file = ballotFile(copy, signed.id().hex());
     DelegateStatements ballot =
-        read(file, DeskFolder::parseBallot).orElseGet(() -> DelegateStatements.empty(signed));
+        read(file, DelegationFolder::parseBallot).orElseGet(() -> DelegateStatements.empty(signed));
     if (!ballot.request().equals(signed.id().hex())) {
       throw new EvidenceException(
           CHECK, file.getFileName() + " is damaged: it names another request. Submit a new one");
@@ -68,7 +68,7 @@ final class DeskFolder {
     String prefix = copy.id() + ".";
     for (Path file : files(BALLOT)) {
       if (file.getFileName().toString().startsWith(prefix)) {
-        readable(file, DeskFolder::parseBallot)
+        readable(file, DelegationFolder::parseBallot)
             .ifPresent(
                 ballot ->
                     ballot
@@ -95,7 +95,7 @@ final class DeskFolder {
   void deleteExpiredBallots(Instant now) {
     long past = now.getEpochSecond() - SignedRequest.CLOCK_SKEW_SECONDS;
     for (Path file : files(BALLOT)) {
-      if (readable(file, DeskFolder::parseBallot)
+      if (readable(file, DelegationFolder::parseBallot)
           .filter(ballot -> ballot.notAfter() < past)
           .isPresent()) {
         delete(file);
@@ -124,7 +124,7 @@ final class DeskFolder {
       return read(file, parser);
     } catch (EvidenceException damaged) {
       if (reported.add(file)) {
-        LoggerFactory.getLogger(DeskFolder.class)
+        LoggerFactory.getLogger(DelegationFolder.class)
             .warn(
                 "{} cannot be read ({}), so it is neither used nor removed. If a later release"
                     + " wrote it, upgrade this node. Otherwise delete it, and repeat the"

@@ -30,9 +30,9 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Fuzz targets for the calls to a node's delegation desk, and for its files. */
-public final class DeskParts implements DelegationDesk.Host {
-  private DeskParts() {}
+/** Fuzz targets for the calls to a node's delegation service, and for its files. */
+public final class DelegationServiceParts implements DelegationService.Host {
+  private DelegationServiceParts() {}
 
   @Override
   public void audit(LogEntry entry) {}
@@ -47,30 +47,36 @@ public final class DeskParts implements DelegationDesk.Host {
     throw new EvidenceException("invitation", "nobody was invited");
   }
 
-  /** The desk holds no key, so it refuses each call after reading it. */
+  /** The delegation service holds no key, so it refuses each call after reading it. */
   public static Part calls(Path folder) {
     Map<String, UnaryOperator<byte[]>> routes =
-        new DelegationDesk(
+        new DelegationService(
                 KeyStores.NODE,
                 People.RING,
                 folder,
-                new DeskHistory(),
-                new DeskParts(),
+                new DelegationHistory(),
+                new DelegationServiceParts(),
                 Scene.CLOCK)
             .routes();
     TestDelegation made = new TestDelegation(People.CARDS, People.RING);
     String certificate = made.plain("ada", "bo", Scene.NOW.plusSeconds(600));
     String statement =
         made.via(Statement.APPROVE, "ada", certificate, Scene.REQUEST, "bo").statements().get(0);
-    DeskCalls.Matter matter = matter();
+    DelegationCalls.Matter matter = matter();
     List<Map.Entry<String, Object>> calls =
         List.of(
-            Map.entry(DeskCalls.ACT, new DeskCalls.Act(statement, matter, DeskCalls.NO_KEY)),
-            Map.entry(DeskCalls.REVOKE, new DeskCalls.Revoke(made.revocation(certificate))),
             Map.entry(
-                DeskCalls.ROLE,
-                new DeskCalls.NewRole("duty", List.of("ada"), "127.0.0.1:7443", "invitation")),
-            Map.entry(DeskCalls.SHARE, new DeskCalls.Share("duty", "ada", DeskCalls.NO_KEY)));
+                DelegationCalls.ACT,
+                new DelegationCalls.Act(statement, matter, DelegationCalls.NO_KEY)),
+            Map.entry(
+                DelegationCalls.REVOKE, new DelegationCalls.Revoke(made.revocation(certificate))),
+            Map.entry(
+                DelegationCalls.ROLE,
+                new DelegationCalls.NewRole(
+                    "duty", List.of("ada"), "127.0.0.1:7443", "invitation")),
+            Map.entry(
+                DelegationCalls.SHARE,
+                new DelegationCalls.Share("duty", "ada", DelegationCalls.NO_KEY)));
     return Part.of(
             Form.TYPED,
             input ->
@@ -82,33 +88,39 @@ public final class DeskParts implements DelegationDesk.Host {
                               .apply(Part.rest(input));
                     }),
             Part.numbered(calls, call -> Json.write(call.getValue())))
-        .upTo(DeskCalls.MAX_BYTES);
+        .upTo(DelegationCalls.MAX_BYTES);
   }
 
   /**
-   * Returns parts for what goes with a valid statement, on a delegation that the desk holds, and
-   * for that delegation's files.
+   * Returns parts for what goes with a valid statement, on a delegation that the delegation service
+   * holds, and for that delegation's files.
    */
   public static Map<String, Entry> acts(Path folder) throws IOException {
     Ring ring = People.RING.snapshot();
     TestDelegation made = new TestDelegation(People.CARDS, ring);
     People.CARDS.take(
         ring, made.addHeld(RingChange.of(ring), "gus", KeyStores.NODE, People.DEVICES));
-    // With one of two delegates, the desk checks everything and then waits, so it needs no key.
+    // With one of two delegates, the delegation service checks everything and then waits, so it
+    // needs no key.
     String certificate = made.substitution("gus", 2, Scene.NOW.plusSeconds(600), "bo", "cy");
-    new DeskFolder(folder)
+    new DelegationFolder(folder)
         .write(
             Copy.of(
                 new PublicCard("gus", ring.agent("gus").orElseThrow().userKey()), certificate, ""));
     UnaryOperator<byte[]> act =
         Objects.requireNonNull(
-            new DelegationDesk(
-                    KeyStores.NODE, ring, folder, new DeskHistory(), new DeskParts(), Scene.CLOCK)
+            new DelegationService(
+                    KeyStores.NODE,
+                    ring,
+                    folder,
+                    new DelegationHistory(),
+                    new DelegationServiceParts(),
+                    Scene.CLOCK)
                 .routes()
-                .get(DeskCalls.ACT));
+                .get(DelegationCalls.ACT));
     String statement =
         made.via(Statement.APPROVE, "gus", certificate, Scene.REQUEST, "bo").statements().get(0);
-    byte[] call = Json.write(new DeskCalls.Act(statement, matter(), DeskCalls.NO_KEY));
+    byte[] call = Json.write(new DelegationCalls.Act(statement, matter(), DelegationCalls.NO_KEY));
     Part.accepted(act.apply(call).length > 0); // Writes the ballot.
     Map<String, Entry> parts =
         files("delegation", folder, ring, desk -> Part.accepted(act(desk, call).length > 0));
@@ -116,27 +128,33 @@ public final class DeskParts implements DelegationDesk.Host {
         "delegation-act",
         Part.json(
                 json -> {
-                  DeskCalls.Matter matter = Json.read("fuzz", json, DeskCalls.Matter.class);
+                  DelegationCalls.Matter matter =
+                      Json.read("fuzz", json, DelegationCalls.Matter.class);
                   Part.accepted(
-                      act.apply(Json.write(new DeskCalls.Act(statement, matter, DeskCalls.NO_KEY)))
+                      act.apply(
+                                  Json.write(
+                                      new DelegationCalls.Act(
+                                          statement, matter, DelegationCalls.NO_KEY)))
                               .length
                           > 0);
                 },
                 matter())
-            .upTo(DeskCalls.MAX_BYTES));
+            .upTo(DelegationCalls.MAX_BYTES));
     return parts;
   }
 
-  private static byte[] act(DelegationDesk desk, byte[] call) {
-    return Objects.requireNonNull(desk.routes().get(DeskCalls.ACT)).apply(call);
+  private static byte[] act(DelegationService desk, byte[] call) {
+    return Objects.requireNonNull(desk.routes().get(DelegationCalls.ACT)).apply(call);
   }
 
   /**
-   * Returns a part for each of the two files in a desk's folder, a copy and its ballot. A new desk
-   * starts with that file replaced, serves a call, and sweeps, which no damaged file may stop.
+   * Returns a part for each of the two files in a delegation service's folder, a copy and its
+   * ballot. A new delegation service starts with that file replaced, serves a call, and sweeps,
+   * which no damaged file may stop.
    */
   static Map<String, Entry> files(
-      String prefix, Path source, Ring ring, Part.Parser<DelegationDesk> call) throws IOException {
+      String prefix, Path source, Ring ring, Part.Parser<DelegationService> call)
+      throws IOException {
     Map<String, byte[]> good = new HashMap<>();
     try (Stream<Path> files = Files.list(source)) {
       for (Path file : files.toList()) {
@@ -165,11 +183,16 @@ public final class DeskParts implements DelegationDesk.Host {
     return parts;
   }
 
-  private static void serve(Path folder, Ring ring, Part.Parser<DelegationDesk> call)
+  private static void serve(Path folder, Ring ring, Part.Parser<DelegationService> call)
       throws Exception {
-    DelegationDesk desk =
-        new DelegationDesk(
-            KeyStores.NODE, ring, folder, new DeskHistory(), new DeskParts(), Scene.CLOCK);
+    DelegationService desk =
+        new DelegationService(
+            KeyStores.NODE,
+            ring,
+            folder,
+            new DelegationHistory(),
+            new DelegationServiceParts(),
+            Scene.CLOCK);
     try {
       call.parse(desk);
     } finally {
@@ -187,8 +210,8 @@ public final class DeskParts implements DelegationDesk.Host {
     public void close() {}
   }
 
-  private static DeskCalls.Matter matter() {
-    return new DeskCalls.Matter(
+  private static DelegationCalls.Matter matter() {
+    return new DelegationCalls.Matter(
         Scene.REQUEST.jws().text(),
         Octets.of(Scene.DOCUMENT),
         Map.of("device-1", List.of()),

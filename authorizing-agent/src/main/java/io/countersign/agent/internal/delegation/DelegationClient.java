@@ -2,7 +2,7 @@ package io.countersign.agent.internal.delegation;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.CardAgreement;
-import io.countersign.agent.internal.delegation.DeskCalls.Outcome;
+import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The calls to one node's {@link DelegationDesk}. Refusals are the transport's exceptions. */
-public record DeskClient(Ring ring, String node, Transport transport) {
+/** The calls to one node's {@link DelegationService}. Refusals are the transport's exceptions. */
+public record DelegationClient(Ring ring, String node, Transport transport) {
   /** Another delegate's use may replace the key-encrypting key between question and answer. */
   private static final int MOST_CALLS = 5;
 
@@ -26,15 +26,15 @@ public record DeskClient(Ring ring, String node, Transport transport) {
   }
 
   /** Submits a card's signed statement, and supplies the key or its piece if the node asks. */
-  public Outcome act(ApproverCard card, String statement, DeskCalls.Matter matter)
+  public Outcome act(ApproverCard card, String statement, DelegationCalls.Matter matter)
       throws InterruptedException {
     Statement said = Statement.read(statement);
     return supplying(
         card,
         said.principal(),
         said.certificate(),
-        DeskCalls.ACT,
-        key -> new DeskCalls.Act(statement, matter, key));
+        DelegationCalls.ACT,
+        key -> new DelegationCalls.Act(statement, matter, key));
   }
 
   /**
@@ -43,7 +43,8 @@ public record DeskClient(Ring ring, String node, Transport transport) {
    * @return the copy's certificate, unverified
    */
   public List<String> revoke(String revocation) throws InterruptedException {
-    return post(DeskCalls.REVOKE, new DeskCalls.Revoke(revocation), Outcome.class).signed();
+    return post(DelegationCalls.REVOKE, new DelegationCalls.Revoke(revocation), Outcome.class)
+        .signed();
   }
 
   /**
@@ -53,15 +54,19 @@ public record DeskClient(Ring ring, String node, Transport transport) {
    */
   public Optional<String> role(String name, List<String> holders, String service, String invitation)
       throws InterruptedException {
-    DeskCalls.NewRole call = new DeskCalls.NewRole(name, holders, service, invitation);
-    return Optional.of(post(DeskCalls.ROLE, call, DeskCalls.RoleKey.class).enrolment())
+    DelegationCalls.NewRole call = new DelegationCalls.NewRole(name, holders, service, invitation);
+    return Optional.of(post(DelegationCalls.ROLE, call, DelegationCalls.RoleKey.class).enrolment())
         .filter(text -> !text.isEmpty());
   }
 
   /** Passes a role's key on to its current holders, and returns their names. */
   public List<String> share(ApproverCard card, String role) throws InterruptedException {
     return supplying(
-            card, role, "", DeskCalls.SHARE, key -> new DeskCalls.Share(role, card.name(), key))
+            card,
+            role,
+            "",
+            DelegationCalls.SHARE,
+            key -> new DelegationCalls.Share(role, card.name(), key))
         .signers();
   }
 
@@ -72,14 +77,15 @@ public record DeskClient(Ring ring, String node, Transport transport) {
       String path,
       Function<SealedBox, Object> call)
       throws InterruptedException {
-    Octets context = DeskCalls.context(ring, node, DeskCalls.copyId(principal, certificate));
-    SealedBox key = DeskCalls.NO_KEY;
+    Octets context =
+        DelegationCalls.context(ring, node, DelegationCalls.copyId(principal, certificate));
+    SealedBox key = DelegationCalls.NO_KEY;
     for (int calls = 0; calls < MOST_CALLS; calls++) {
       Outcome outcome = post(path, call.apply(key), Outcome.class);
       if (outcome.wanted().isEmpty()) {
         return outcome;
       }
-      DeskCalls.KeyWanted wanted = outcome.wanted().get(0);
+      DelegationCalls.KeyWanted wanted = outcome.wanted().get(0);
       byte[] kek =
           CardAgreement.of(card)
               .flatMap(own -> wanted.box().open(own, context))
@@ -109,7 +115,7 @@ public record DeskClient(Ring ring, String node, Transport transport) {
 
   private <T> T post(String path, Object call, Class<T> answer) throws InterruptedException {
     byte[] json = Json.write(call);
-    if (json.length > DeskCalls.MAX_BYTES) {
+    if (json.length > DelegationCalls.MAX_BYTES) {
       throw new EvidenceException(
           "delegation:limit",
           "the document is too large for a node to check: it needs approvers in person, or a plain delegation");
