@@ -13,7 +13,7 @@ public interface Listener {
 
   void progress(String line);
 
-  /** Shows what a step that cannot be undone will do, and returns true if it may go ahead. */
+  /** Shows what a step that cannot be undone will do, and returns true if it may go ahead. By default it may. */
   default boolean confirm(List<String> consequences) {
     consequences.forEach(this::progress);
     return true;

@@ -13,10 +13,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "revoke",
     description = {
-      "Revoke a party or an approver permanently.",
-      "NAME is a node, requester, approver, heartbeat source or satellite. It is refused"
+      "Revoke a person, a requester or a node permanently.",
+      "NAME is a node, requester, approver, heartbeat source or satellite. It loses its rights"
           + " as soon as the new configuration record applies, even during a signing attempt.",
-      ChangeOptions.EXITS
+"Example: countersign member revoke yuri",
+ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
 final class RevokeCommand implements Callable<Integer> {

@@ -105,7 +105,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
     if (names.contains("restore")) {
       Console.say(
-          "'backup restore' is taken as the name of a party; to restore, name the backup files");
+          "'restore' is taken as the name of a party; to restore, name the backup files");
     }
     BackupPlan plan = new BackupPlan(names, custodians, need, standby);
     BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class RemoveDeviceCommand implements Callable<Integer> {
   static final String REVOKE_NOW =
-      "Revoke it with the order, as for a stolen device. This is the default for one that is down.";
+      "Revoke it before the resharing, as for a stolen device. This is the default for one that is down.";
 
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ChangeOptions change = new ChangeOptions();

@@ -71,7 +71,7 @@ final class Decisions {
                 .formatted(
                     outcome.missing(),
                     SafeText.line(String.join(", ", outcome.others())),
-                    act,
+                    act.equals(Dissent.WITHDRAW) ? "request withdraw" : act,
                     sheet.summary().id(),
                     person.principal()));
   }
