@@ -130,7 +130,7 @@ class InstallationTest {
   void changesThatDoNotFitAreRefused() throws IOException {
     JoinRequest taken = newcomer("agents-1", Role.HEARTBEAT, "a.example:7000", "");
     assertThatThrownBy(() -> PartyChanges.addNodes(ring, List.of(taken), List.of()))
-        .hasMessageContaining("replace-node");
+        .hasMessageContaining("node replace");
     assertThatThrownBy(() -> PartyChanges.replace(ring, taken))
         .hasMessageContaining("a role never changes");
     assertThatThrownBy(() -> PartyChanges.move(ring, TestRing.REQUESTER, new Endpoint("a", 1)))

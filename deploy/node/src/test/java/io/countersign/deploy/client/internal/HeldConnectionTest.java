@@ -99,7 +99,7 @@ class HeldConnectionTest {
         Files.writeString(file, bad);
         assertThatThrownBy(() -> Invitation.read(file))
             .isInstanceOf(CardException.class)
-            .hasMessageContaining("node invite")
+            .hasMessageContaining("member invite")
             .hasMessageNotContaining("s3cret");
       }
     }

@@ -99,7 +99,7 @@ class EnginesTest {
     Switched one = new Switched("one");
     KeyServer server = open(10, one, new Switched("two"), new Switched("stranger"));
     assertThat(usesAfterFourCalls(server)).containsExactly(2L, 2L, 0L);
-    assertThat(server.engines().get(2).problem()).contains("admin engine");
+    assertThat(server.engines().get(2).problem()).contains("service engine");
     assertThat(server.engines().get(2).fingerprint()).hasSize(64);
 
     one.broken = true;
