@@ -6,5 +6,14 @@ for name in bo fay; do must at $name approve "$id" --document "$(tarball)" --yes
 must cs sign countersign.tar.gz --evidence --wait "$limit"
 verifies countersign.tar.gz
 says 0 'fay (person)' cs verify countersign.tar.gz countersign.tar.gz.sig --evidence countersign.tar.gz.evidence
-for device in basalt cobalt dolomite emerald; do must cs audit verify "$(directory_of $device)"; done
+for device in cobalt dolomite; do must cs audit verify "$(directory_of $device)"; done
+# Devices log their peers' heads every ten minutes. If that fell between a backup and the loss, the audit must report the lost entries.
+for device in basalt emerald; do
+  if ! grep -rq node-rollback-accepted "$(directory_of $device)/log"; then
+    must cs audit verify "$(directory_of $device)"
+  else
+    says 6 "missing .* which $device recorded" cs audit verify "$(directory_of $device)"
+    has said 'all signatures good'
+  fi
+done
 say "signed $(basename "$(tarball)"), SHA-256 $(sha256sum <countersign.tar.gz | cut -c1-64)"
