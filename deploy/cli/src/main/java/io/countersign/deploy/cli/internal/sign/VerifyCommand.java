@@ -93,7 +93,8 @@ public final class VerifyCommand implements Callable<Integer> {
                 file, signatureFile, namespace, publicKey, evidence, () -> RingPin.of(options))
             .run();
     return report(
-        result.failure().map(FailureHandler::exit).orElse(ExitCode.DONE),
+        // A method reference would load FailureHandler, and with it picocli.
+        result.failure().isPresent() ? FailureHandler.exit(result.failure().get()) : ExitCode.DONE,
         result.sentence(),
         result.evidence());
   }
