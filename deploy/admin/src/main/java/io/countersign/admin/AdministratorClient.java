@@ -87,7 +87,8 @@ public final class AdministratorClient {
    *
    * @param directory the ring's directory on a requester's machine, such as {@code
    *     ~/.countersign/rings/local}
-   * @param listener receives progress, and confirms a change before approvers are asked. A lambda agrees to every change
+   * @param listener receives progress, and confirms a change before approvers are asked. A lambda
+   *     agrees to every change
    */
   public static AdministratorClient of(Path directory, Listener listener) {
     RingFolder folder = new RingFolder(directory.toAbsolutePath().normalize());

@@ -13,7 +13,10 @@ public interface Listener {
 
   void progress(String line);
 
-  /** Shows what a step that cannot be undone will do, and returns true if it may go ahead. By default it may. */
+  /**
+   * Shows what a step that cannot be undone will do, and returns true if it may go ahead. By
+   * default it may.
+   */
   default boolean confirm(List<String> consequences) {
     consequences.forEach(this::progress);
     return true;

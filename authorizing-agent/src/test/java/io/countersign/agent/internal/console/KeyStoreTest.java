@@ -89,7 +89,8 @@ class KeyStoreTest extends StoreFixture {
         .isEqualTo("console:factor");
     ok("/enrol", good);
     assertThat(refusal("/enrol", good)).isEqualTo("console:invitation");
-    assertThatThrownBy(() -> invite("ada", "device-1")).hasMessageContaining("member account erase ada");
+    assertThatThrownBy(() -> invite("ada", "device-1"))
+        .hasMessageContaining("member account erase ada");
     ok("/records", new Calls.Records(unused, 0));
     now = now.plusSeconds(600);
     assertThat(refusal("/invitation", new Calls.ByInvitation(unused)))

@@ -64,7 +64,8 @@ public final class SeveralFiles {
   public record Failed(FileJob job, Exception cause) implements Entry {
     @Override
     public boolean hasEnded() {
-      return (cause instanceof ApiException api && api.refused()) || (cause instanceof ClientException client && ApiException.of(client).refused());
+      return (cause instanceof ApiException api && api.refused())
+          || (cause instanceof ClientException client && ApiException.of(client).refused());
     }
   }
 

@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
       "Revoke a person, a requester or a node permanently.",
       "NAME is a node, requester, approver, heartbeat source or satellite. It loses its rights"
           + " as soon as the new configuration record applies, even during a signing attempt.",
-"Example: countersign member revoke yuri",
-ChangeOptions.EXITS
+      "Example: countersign member revoke yuri",
+      ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
 final class RevokeCommand implements Callable<Integer> {

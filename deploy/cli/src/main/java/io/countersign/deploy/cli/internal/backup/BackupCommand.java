@@ -104,8 +104,7 @@ public final class BackupCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.LOCAL, "name the parties to back up, or give --all");
     }
     if (names.contains("restore")) {
-      Console.say(
-          "'restore' is taken as the name of a party; to restore, name the backup files");
+      Console.say("'restore' is taken as the name of a party; to restore, name the backup files");
     }
     BackupPlan plan = new BackupPlan(names, custodians, need, standby);
     BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());
