@@ -137,9 +137,9 @@ class InstallationTest {
         .hasMessageContaining("has no address");
     JoinRequest device = newcomer("opal", Role.DEVICE, "a.example:7000", "");
     assertThatThrownBy(() -> PartyChanges.addNodes(ring, List.of(device), List.of()))
-        .hasMessageContaining("add-device");
+        .hasMessageContaining("device add");
     assertThatThrownBy(() -> PartyChanges.replaceable(ring, ring.swa().device(1).name()))
-        .hasMessageContaining("replace-device");
+        .hasMessageContaining("device replace");
     assertThatThrownBy(() -> JoinRequest.endpoint("a\"b:1")).hasMessageContaining("HOST:PORT");
   }
 
