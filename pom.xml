@@ -594,6 +594,8 @@
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <excludes>
                   <exclude>*.internal</exclude>
+                  <!-- Package-private in both releases, so no program can name its public nested types. -->
+                  <exclude>io.countersign.deploy.simulate.Threadless</exclude>
                 </excludes>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

@@ -5,6 +5,7 @@ import io.countersign.agent.Card;
 import io.countersign.agent.OwnHand;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.deploy.client.Document;
+import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
@@ -24,6 +25,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -38,9 +40,11 @@ public final class Orders implements AutoCloseable {
   private static final Duration VALIDITY = Duration.ofMinutes(10);
   private static final int DOCUMENT_BYTES = 64;
 
+  private record Draft(Document document, String mode) {}
+
   private final Ring ring;
   private final Ring.KeySet key;
-  private final PendingRequests requests;
+  private final Function<Draft, SignedRequest> requests;
   private final SecureRandom random = new SecureRandom();
 
   /** The cards of one quorum for each device that has enough auto-approving cards. */
@@ -56,6 +60,31 @@ public final class Orders implements AutoCloseable {
    * @throws NotSignedException if the ring's directory has too few such cards for a signature
    */
   public Orders(RingFolder folder, Ring ring, Ring.KeySet key, PendingRequests requests) {
+    this(
+        folder,
+        ring,
+        key,
+        draft ->
+            requests.create(
+                RequestSpecs.of(
+                    draft.document(), "bench", key, ALGORITHM, draft.mode(), VALIDITY)));
+  }
+
+  /** Like the other constructor, for programs that have the deprecated kind of requests. */
+  @SuppressWarnings("deprecation")
+  public Orders(RingFolder folder, Ring ring, Ring.KeySet key, Requests requests) {
+    this(
+        folder,
+        ring,
+        key,
+        draft ->
+            requests.fresh(
+                new Requests.Wish(
+                    draft.document(), "bench", key, ALGORITHM, draft.mode(), VALIDITY)));
+  }
+
+  private Orders(
+      RingFolder folder, Ring ring, Ring.KeySet key, Function<Draft, SignedRequest> requests) {
     this.ring = ring;
     this.key = key;
     this.requests = requests;
@@ -103,8 +132,7 @@ public final class Orders implements AutoCloseable {
     byte[] content = content();
     Document document =
         Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
-    SignedRequest request =
-        requests.create(RequestSpecs.of(document, "bench", key, ALGORITHM, mode.label(), VALIDITY));
+    SignedRequest request = requests.apply(new Draft(document, mode.label()));
     return new Order(request, Octets.of(content), List.of());
   }
 
