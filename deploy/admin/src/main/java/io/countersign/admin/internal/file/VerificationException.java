@@ -6,7 +6,7 @@ import io.countersign.admin.AdminException;
 public final class VerificationException extends AdminException {
   private static final long serialVersionUID = 1L;
 
-  /** What is wrong. */
+  /** The kinds of failure. */
   public enum Kind {
     /** The evidence was changed, or is for something else. */
     ALTERED,

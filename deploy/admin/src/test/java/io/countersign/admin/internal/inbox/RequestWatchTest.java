@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a watch follows, and its outcome. */
+/** The requests that a watch follows, and its outcome. */
 class RequestWatchTest {
   @Test
   void anEndedRequestCountsOnlyIfItWasNamed() throws InterruptedException {

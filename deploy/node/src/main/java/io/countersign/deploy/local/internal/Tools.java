@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class Tools {
   private static final String COMMANDS = "io.countersign.deploy.cli.CommandEntry";
 
-  /** What the main classes need of the command line. */
+  /** The command line as the main classes call it. */
   public interface Commands {
     /** Runs a command, and returns its exit code. */
     int run(String... arguments);
