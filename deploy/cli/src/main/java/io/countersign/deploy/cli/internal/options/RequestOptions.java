@@ -7,6 +7,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Stack;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Option;
 
 /** The options of every command that asks the ring for a signature. */
 public final class RequestOptions {
+  private static final String DEFAULT_WAIT = "60s";
   private static final Duration SHORTEST_VALIDITY = Duration.ofMinutes(5);
 
   @Option(
@@ -30,7 +32,7 @@ public final class RequestOptions {
   @Option(
       names = "--wait",
       paramLabel = "DURATION",
-      defaultValue = "60s",
+      defaultValue = DEFAULT_WAIT,
       converter = DurationConverter.Seconds.class,
       description = "How long to wait for the signature (default: 60s; a bare number is seconds).")
   private Duration wait = Duration.ZERO;
@@ -70,6 +72,13 @@ public final class RequestOptions {
           !arguments.isEmpty() && arguments.peek().matches("[0-9a-fA-F]{4,64}|" + Grants.ANY);
       option.setValue(isId ? arguments.pop() : Grants.ANY);
     }
+  }
+
+  /** Takes {@code --wait} without picocli, if it is in whole seconds or minutes. */
+  public void take(PlainArguments arguments) {
+    String given =
+        arguments.value("--wait", text -> text.matches("[0-9]{1,4}[sm]?")).orElse(DEFAULT_WAIT);
+    wait = Durations.parse(given, ChronoUnit.SECONDS);
   }
 
   public Duration waitTime() {

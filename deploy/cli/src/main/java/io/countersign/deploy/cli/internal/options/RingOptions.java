@@ -59,6 +59,17 @@ public final class RingOptions {
     return options;
   }
 
+  /** Takes these options without picocli. */
+  public void take(PlainArguments arguments) {
+    home = Path.of(arguments.value("--home").orElse(""));
+    ring =
+        arguments
+            .value("--ring")
+            .orElse(System.getenv().getOrDefault("COUNTERSIGN_RING", DEFAULT_RING));
+    format = arguments.value("--format", "json"::equals).isPresent() ? Format.json : Format.text;
+    nonInteractive = arguments.flag("--non-interactive");
+  }
+
   public String ring() {
     if (!Name.isValid(ring)) {
       throw new CommandFailure(

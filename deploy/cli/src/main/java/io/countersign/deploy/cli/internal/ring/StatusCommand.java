@@ -7,13 +7,14 @@ import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
+import io.countersign.deploy.cli.internal.options.PlainArguments;
+import io.countersign.deploy.cli.internal.options.PlainCommand;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.unlock.LockText;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.protocol.evidence.Software;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,8 +27,13 @@ import picocli.CommandLine.Mixin;
       "Exit codes: 0 shown; 1 local error; 2 coordinator unreachable."
     },
     mixinStandardHelpOptions = true)
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand implements PlainCommand {
   @Mixin private RingOptions options = new RingOptions();
+
+  @Override
+  public void take(PlainArguments arguments) {
+    options.take(arguments);
+  }
 
   @Override
   public Integer call() throws InterruptedException {

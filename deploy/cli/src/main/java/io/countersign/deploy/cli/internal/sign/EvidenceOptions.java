@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.PlainArguments;
 import picocli.CommandLine.Option;
 
 /**
@@ -24,6 +25,10 @@ final class EvidenceOptions {
           "With 'later', write a bundle of partial signatures to --output, for 'countersign"
               + " request combine' to finish offline (default: now).")
   private String combine = "now";
+
+  void take(PlainArguments arguments) {
+    evidence = arguments.flag("--evidence");
+  }
 
   /** Returns true if a bundle is written for offline combining, in place of the signature. */
   boolean later() {

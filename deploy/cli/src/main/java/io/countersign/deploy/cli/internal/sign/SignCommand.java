@@ -23,6 +23,8 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.Algorithms;
+import io.countersign.deploy.cli.internal.options.PlainArguments;
+import io.countersign.deploy.cli.internal.options.PlainCommand;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Outcomes;
@@ -37,7 +39,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -64,7 +65,7 @@ import picocli.CommandLine.Parameters;
           + " changed since the request."
     },
     mixinStandardHelpOptions = true)
-public final class SignCommand implements Callable<Integer> {
+public final class SignCommand implements PlainCommand {
 
   @Mixin private RingOptions options = new RingOptions();
 
@@ -85,9 +86,8 @@ public final class SignCommand implements Callable<Integer> {
   @Option(
       names = "--scheme",
       paramLabel = "pkcs1-v1_5|pss",
-      defaultValue = "pkcs1-v1_5",
       description = "Signature scheme (default: pkcs1-v1_5).")
-  private String scheme = "";
+  private String scheme = "pkcs1-v1_5";
 
   @Option(
       names = "--hash",
@@ -95,12 +95,8 @@ public final class SignCommand implements Callable<Integer> {
       description = "Hash function (default: sha256, or that of --digest).")
   private String hash = "";
 
-  @Option(
-      names = "--key",
-      paramLabel = "NAME",
-      defaultValue = "main",
-      description = "Name of the key (default: main).")
-  private String key = "";
+  @Option(names = "--key", paramLabel = "NAME", description = "Name of the key (default: main).")
+  private String key = "main";
 
   @Option(
       names = "--force",
@@ -114,6 +110,18 @@ public final class SignCommand implements Callable<Integer> {
           "Where to write the signature (default: FILE.sig, or the format's usual name; '-' is"
               + " standard output).")
   private String output = "";
+
+  @Override
+  public void take(PlainArguments arguments) {
+    options.take(arguments);
+    evidence.take(arguments);
+    request.take(arguments);
+    key = arguments.value("--key").orElse(key);
+    force = arguments.flag("--force");
+    Optional<String> named = arguments.value("--output");
+    output = (named.isPresent() ? named : arguments.value("-o")).orElse(output);
+    files = arguments.operands();
+  }
 
   @Override
   public Integer call() throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.deploy.cli.internal.options.PlainArguments;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import java.io.IOException;
@@ -16,15 +17,10 @@ public final class VerifyLine {
   public static boolean is(String... arguments) {
     return arguments.length == 5
         && arguments[0].equals("verify")
-        && isFileName(arguments[1])
-        && isFileName(arguments[2])
+        && PlainArguments.isOperand(arguments[1])
+        && PlainArguments.isOperand(arguments[2])
         && arguments[3].equals("--public-key")
-        && isFileName(arguments[4]);
-  }
-
-  /** A word that may be an option, or that Java could not decode, is left to the full parser. */
-  private static boolean isFileName(String word) {
-    return !word.startsWith("-") && !word.contains("\ufffd");
+        && PlainArguments.isOperand(arguments[4]);
   }
 
   /** Runs the {@link VerifyCommand}, and returns its exit code. */

@@ -42,10 +42,15 @@ public final class FailureHandler
     return report(sentence(failure), exit(failure), /* json= */ false);
   }
 
+  /** As {@link #end(Throwable)}, also as JSON if the arguments ask for it. */
+  public static int end(Throwable failure, List<String> arguments) {
+    return report(sentence(failure), exit(failure), json(arguments));
+  }
+
   @Override
   public int handleExecutionException(
       Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
-    return report(sentence(failure), exit(failure), json(parsed.originalArgs()));
+    return end(failure, parsed.originalArgs());
   }
 
   @Override
