@@ -39,11 +39,19 @@ final class Preload implements Runnable {
           "approve",
           "refuse");
 
-  private Preload() {}
+  /** Commands that usually have no record to verify, and so need no arithmetic. */
+  private static final Set<String> LIGHT = Set.of("sign", "status");
+
+  private final boolean verifies;
+
+  private Preload(boolean verifies) {
+    this.verifies = verifies;
+  }
 
   /** Returns a thread that is running if the command gains from it, and otherwise never started. */
   static Thread startFor(List<String> arguments) {
-    Thread thread = new Thread(new Preload(), "preload");
+    boolean light = !arguments.isEmpty() && LIGHT.contains(arguments.get(0));
+    Thread thread = new Thread(new Preload(!light), "preload");
     thread.setDaemon(true);
     if ((isListed(arguments, 1) || isListed(arguments, 2)) && !arguments.contains("--help")) {
       thread.start();
@@ -61,8 +69,10 @@ final class Preload implements Runnable {
   public void run() {
     try {
       var unusedJson = Json.write(List.of());
-      var unusedEngine = Engines.best();
-      var unusedProvider = FastProvider.forVerification();
+      if (verifies) {
+        var unusedEngine = Engines.best();
+        var unusedProvider = FastProvider.forVerification();
+      }
       var unusedTls = SSLContext.getInstance("TLSv1.3");
     } catch (NoSuchAlgorithmException | IllegalStateException e) {
       // The command meets the same failure, and reports it.

@@ -19,13 +19,19 @@ import java.util.jar.JarFile;
  * throwaway keys and leaves no files.
  */
 public final class Training {
-  /** The project's classes, and parts of libraries that nodes use but the runs below do not. */
+  /**
+   * The project's classes, and parts of libraries that nodes or commands use but the runs below do
+   * not.
+   */
   private static final List<String> PREFIXES =
       List.of(
           "io/countersign/",
           "akka/http/javadsl/server/",
           "akka/http/scaladsl/server/",
           "akka/protobufv3/internal/Descriptor",
+          "com/fasterxml/jackson/databind/deser/std/BaseNodeDeserializer",
+          "com/fasterxml/jackson/databind/deser/std/JsonNodeDeserializer",
+          "com/fasterxml/jackson/databind/ser/std/StdKeySerializer",
           "ch/qos/logback/core/rolling/");
 
   private static final String[] NODE = {"node", "run", "--conf", "none"};
