@@ -2,7 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.engine.FastProvider;
 import io.countersign.protocol.engine.IdentityPublicKey;
-import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.internal.x509.CertificateParser;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -55,7 +55,7 @@ public final class RecordKeys {
   public static X509Certificate certificate(String name, String hex) {
     try {
       byte[] der = Octets.ofHex(hex).toByteArray();
-      X509Certificate certificate = Certificates.parse(der);
+      X509Certificate certificate = CertificateParser.parse(der);
       // Any other encoding would be pinned but never match what a peer presents.
       if (Arrays.equals(certificate.getEncoded(), der)) {
         return certificate;

@@ -2,6 +2,7 @@ package io.countersign.client.ca;
 
 import io.countersign.client.ca.internal.DerFiles;
 import io.countersign.client.ca.internal.NameText;
+import io.countersign.protocol.internal.x509.CertificateParser;
 import io.countersign.protocol.internal.x509.ChainCertificates;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayOutputStream;
@@ -54,7 +55,7 @@ final class Der {
   /** Parses a certificate that this CA signed, which the JDK must be able to read. */
   static X509Certificate certificate(byte[] der) {
     try {
-      return io.countersign.protocol.internal.x509.Certificates.parse(der);
+      return CertificateParser.parse(der);
     } catch (CertificateException e) {
       throw unreadable(der, e);
     }

@@ -1,12 +1,10 @@
 package io.countersign.protocol.internal.x509;
 
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -58,8 +56,6 @@ public final class Certificates {
       DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
   private static final DateTimeFormatter LONG =
       DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
-
-  private static final byte INDEFINITE_LENGTH = (byte) 0x80;
 
   private Certificates() {}
 
@@ -162,26 +158,11 @@ public final class Certificates {
    * @throws CertificateException if it is malformed or has extra data
    */
   public static X509Certificate read(Octets der) throws CertificateException {
-    X509Certificate read = parse(der.toByteArray());
+    X509Certificate read = CertificateParser.parse(der.toByteArray());
     if (!Octets.of(read.getEncoded()).equals(der)) {
       throw new CertificateException("it contains data besides the DER certificate");
     }
     return read;
-  }
-
-  /**
-   * Parses the first certificate of the bytes.
-   *
-   * @throws CertificateException if it is malformed
-   */
-  public static X509Certificate parse(byte[] encoded) throws CertificateException {
-    // The JDK recurses for each nested value of indefinite length, until the stack overflows.
-    if (encoded.length > 1 && encoded[1] == INDEFINITE_LENGTH) {
-      throw new CertificateException("it is not in DER");
-    }
-    return (X509Certificate)
-        CertificateFactory.getInstance("X.509")
-            .generateCertificate(new ByteArrayInputStream(encoded));
   }
 
   private static Time time(long seconds) {

@@ -8,7 +8,7 @@ import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.HeldLocation;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.EnrolmentFile;
-import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.internal.x509.CertificateParser;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ public final class Enrolments {
   public static List<byte[]> chain(Path file, PublicKey key) throws IOException {
     List<byte[]> chain = CertificateReader.read(file).stream().map(Octets::toByteArray).toList();
     try {
-      PublicKey certified = Certificates.parse(chain.get(0)).getPublicKey();
+      PublicKey certified = CertificateParser.parse(chain.get(0)).getPublicKey();
       if (!Arrays.equals(certified.getEncoded(), key.getEncoded())) {
         throw new CardException(
             file + " does not start with the certificate of this card's signature key");

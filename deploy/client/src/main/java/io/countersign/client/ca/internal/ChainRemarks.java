@@ -1,6 +1,6 @@
 package io.countersign.client.ca.internal;
 
-import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.internal.x509.CertificateParser;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ public final class ChainRemarks {
         .forEach(remarks::add);
     for (X509Certificate certificate : chain) {
       try {
-        Certificates.parse(certificate.getEncoded());
+        CertificateParser.parse(certificate.getEncoded());
       } catch (CertificateException e) {
         remarks.add(
             "warning: Java cannot read the certificate of '%s' (%s), so Java programs will reject this chain. If they must accept it, have that certificate issued without empty name constraints or a compressed key"

@@ -31,7 +31,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.link.LinkException;
 import io.countersign.protocol.internal.link.ReplayCache;
 import io.countersign.protocol.internal.link.TerminalCertificate;
-import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.internal.x509.CertificateParser;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateEncodingException;
@@ -128,7 +128,7 @@ public final class JoseSuite {
       if (chain != null && !chain.isEmpty()) {
         List<X509Certificate> parsed = new ArrayList<>();
         for (Base64 der : chain) {
-          parsed.add(Certificates.parse(der.decode()));
+          parsed.add(CertificateParser.parse(der.decode()));
         }
         return parsed;
       }

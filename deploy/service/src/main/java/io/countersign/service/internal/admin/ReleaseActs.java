@@ -3,7 +3,7 @@ package io.countersign.service.internal.admin;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.internal.licence.Licence;
 import io.countersign.protocol.internal.licence.Statement;
-import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.internal.x509.CertificateParser;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.ServiceException;
@@ -125,7 +125,7 @@ public final class ReleaseActs {
     List<X509Certificate> parsed = new ArrayList<>();
     try {
       for (Octets der : chain) {
-        parsed.add(Certificates.parse(der.toByteArray()));
+        parsed.add(CertificateParser.parse(der.toByteArray()));
       }
     } catch (CertificateException e) {
       throw ServiceException.badRequest("the chain holds a damaged certificate");

@@ -3,7 +3,7 @@ package io.countersign.service.internal.policy;
 import io.countersign.client.internal.link.JoseSuite;
 import io.countersign.client.internal.link.Terminal;
 import io.countersign.protocol.internal.link.Suite;
-import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.internal.x509.CertificateParser;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class ProductReader {
   private static Optional<X509Certificate> authority(Block block, String name) {
     try {
       byte[] der = Base64.getDecoder().decode(block.text(name).orElse(""));
-      X509Certificate certificate = Certificates.parse(der);
+      X509Certificate certificate = CertificateParser.parse(der);
       if (certificate.getBasicConstraints() >= 0) {
         return Optional.of(certificate);
       }
