@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Times the commands of two builds as whole processes, and reports the ratios of their medians. The
@@ -38,7 +40,7 @@ public final class Comparison {
    * @param repeats runs of each short command in a round
    * @param builds first builds of each source tree
    * @param settling the pause after {@code up}, in which nodes finish joining their cluster
-   * @param ringOptions options of {@code up} and {@code demo} for a new ring
+   * @param ringOptions options of {@code ring create} and {@code demo} for a new ring
    */
   public record Settings(
       int rounds, int repeats, int builds, Duration settling, List<String> ringOptions) {}
@@ -98,7 +100,8 @@ public final class Comparison {
   }
 
   /**
-   * Starts each ring once in every round, and measures what needs a running one.
+   * Starts each ring in every round, and measures what needs a running one. Commands are timed with
+   * separate processes in both rings. For {@code up} and memory, this build's ring runs in one.
    *
    * @param wanted some of {@code SIGN}, {@code STATUS}, {@code UP} and {@code MEMORY}
    */
@@ -106,14 +109,11 @@ public final class Comparison {
     RingSamples samples = new RingSamples();
     for (int round = 0; round < settings.rounds(); round++) {
       for (Build build : order(round)) {
-        TrialRing ring = ring(build);
-        try {
-          note(samples.up, "up", build, ring.up());
-          if (!wanted.equals(Set.of(Goal.UP))) {
-            use(ring, build, wanted, samples);
-          }
-        } finally {
-          ring.stop();
+        if (build.equals(own)) {
+          run(own, /* oneProcess= */ false, among(wanted, Goal.SIGN, Goal.STATUS), samples);
+          run(own, /* oneProcess= */ true, among(wanted, Goal.UP, Goal.MEMORY), samples);
+        } else {
+          run(other, /* oneProcess= */ false, wanted, samples);
         }
       }
     }
@@ -125,7 +125,7 @@ public final class Comparison {
       rows.add(samples.status.row(Goal.STATUS, "status, whole process", own, other, ""));
     }
     if (wanted.contains(Goal.UP)) {
-      rows.add(samples.up.row(Goal.UP, "up of an existing ring", own, other, ""));
+      rows.add(samples.up.row(Goal.UP, "up --one-process of an existing ring", own, other, ""));
     }
     if (wanted.contains(Goal.MEMORY)) {
       String resident =
@@ -136,7 +136,7 @@ public final class Comparison {
               samples.resident.median(other));
       rows.add(
           samples.proportional.row(
-              Goal.MEMORY, "proportional set size of the trial ring", own, other, resident));
+              Goal.MEMORY, "proportional set size of a one-process ring", own, other, resident));
     }
     return rows;
   }
@@ -147,6 +147,29 @@ public final class Comparison {
     final Samples status = new Samples("s");
     final Samples proportional = new Samples("MiB");
     final Samples resident = new Samples("MiB");
+  }
+
+  private static Set<Goal> among(Set<Goal> wanted, Goal... goals) {
+    return Stream.of(goals).filter(wanted::contains).collect(Collectors.toSet());
+  }
+
+  private void run(Build build, boolean oneProcess, Set<Goal> wanted, RingSamples samples)
+      throws IOException, InterruptedException {
+    if (wanted.isEmpty()) {
+      return;
+    }
+    TrialRing ring = ring(build);
+    try {
+      double seconds = oneProcess ? ring.upInOneProcess() : ring.up();
+      if (wanted.contains(Goal.UP)) {
+        note(samples.up, "up", build, seconds);
+      }
+      if (!wanted.equals(Set.of(Goal.UP))) {
+        use(ring, build, wanted, samples);
+      }
+    } finally {
+      ring.stop();
+    }
   }
 
   private void use(TrialRing ring, Build build, Set<Goal> wanted, RingSamples samples)

@@ -3,19 +3,20 @@ package io.countersign.deploy.bench.internal;
 import io.countersign.deploy.bench.Row;
 
 /**
- * Every target of the benchmarks. All are ratios, and docs/operate/performance.md states the same
- * ones.
+ * Every target of the benchmarks. All are ratios, and docs/develop/testing.md states the same ones.
  */
 public enum Goal {
-  SIGN(Row.MOST, 0.35),
+  SIGN(Row.MOST, 0.45),
   VERIFY(Row.MOST, 0.5),
-  STATUS(Row.MOST, 0.5),
+  STATUS(Row.MOST, 0.45),
+  RECORDS(Row.MOST, 1.2),
   HELP(Row.MOST, 0.5),
   BUILD(Row.MOST, 0.4),
-  UP(Row.MOST, 0.6),
+  UP(Row.MOST, 0.3),
   DEMO(Row.MOST, 0.6),
-  MEMORY(Row.MOST, 0.6),
-  BATCH(Row.LEAST, 0.80),
+  MEMORY(Row.MOST, 0.4),
+  BATCH(Row.LEAST, 0.70),
+  REFRESHED(Row.LEAST, 0.70),
   SINGLE(Row.LEAST, 0.45),
   COST(Row.MOST, 1.45),
   PARTIAL(Row.MOST, 1.05),

@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A build's ring in a temporary home, used only through commands that the first release has. */
+/**
+ * A build's ring in a temporary home. Except for {@link #upInOneProcess}, it uses only commands
+ * that the first release has.
+ */
 public final class TrialRing {
   private static final List<String> UP = List.of("up", "--wait", "600");
   private static final String PUBLIC_KEY = "main.pem";
@@ -28,7 +31,7 @@ public final class TrialRing {
   private String lastSigned = "";
 
   /**
-   * The memory of the supervisor and all nodes, in MiB.
+   * The memory of the supervisor and all nodes, in MiB. A process that runs several counts once.
    *
    * @param proportional counts a page that several processes share once
    * @param resident counts such a page in each of them
@@ -46,22 +49,22 @@ public final class TrialRing {
     return folder;
   }
 
-  /** Creates the ring with the given options of {@code up}, signs once, and leaves it stopped. */
+  /** Creates the ring with the given options, and does not start it. */
   void create(List<String> options) throws IOException, InterruptedException {
-    List<String> up = new ArrayList<>(UP);
-    up.addAll(options);
-    try {
-      run(up);
-      Files.writeString(files.resolve(PUBLIC_KEY), run(List.of("key", "public", "main")).output());
-      sign();
-    } finally {
-      stop();
-    }
+    List<String> create = new ArrayList<>(List.of("ring", "create"));
+    create.addAll(options);
+    run(create);
   }
 
   /** Starts the ring. This and the other commands return the seconds of the whole process. */
   public double up() throws IOException, InterruptedException {
     return run(UP).seconds();
+  }
+
+  double upInOneProcess() throws IOException, InterruptedException {
+    List<String> up = new ArrayList<>(UP);
+    up.add("--one-process");
+    return run(up).seconds();
   }
 
   /** Signs a new file, because {@code sign} would resume the request of an earlier one. */
@@ -73,7 +76,19 @@ public final class TrialRing {
     return seconds;
   }
 
+  /** Verifies the last signature of the stopped ring, which first makes one if there is none. */
   double verify() throws IOException, InterruptedException {
+    if (lastSigned.isEmpty()) {
+      try {
+        up();
+        sign();
+      } finally {
+        stop();
+      }
+    }
+    if (Files.notExists(files.resolve(PUBLIC_KEY))) {
+      Files.writeString(files.resolve(PUBLIC_KEY), run(List.of("key", "public", "main")).output());
+    }
     return run(List.of("verify", lastSigned, lastSigned + ".sig", "--public-key", PUBLIC_KEY))
         .seconds();
   }

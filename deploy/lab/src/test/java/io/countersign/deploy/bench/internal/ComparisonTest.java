@@ -33,6 +33,7 @@ class ComparisonTest {
       %s
       case $1 in
         up)
+          echo "$(tail -n 1 "$log/calls")${4:+ $4}" >>"$log/starts"
           mkdir -p "$ring/nodes/amber/run" && : >"$ring/ring.jws"
           sleep 600 &
           echo $! >>"$log/pids"
@@ -123,6 +124,27 @@ class ComparisonTest {
     assertThat(rows.get(1).ratio()).isFinite().isPositive();
     assertThat(comparison.verify().name()).startsWith("verify");
     assertThat(logged("calls")).doesNotContain("new status");
+    assertAllEnded();
+  }
+
+  @Test
+  void onlyThisBuildStartsInOneProcessAndItsPlainStartDoesNotCount() throws Exception {
+    List<Row> rows = comparison("").withRings(Set.of(Goal.STATUS, Goal.UP));
+
+    assertThat(String.join(", ", logged("starts")))
+        .isEqualTo("old up, new up, new up --one-process, new up, new up --one-process, old up");
+    assertThat(rows)
+        .hasSize(2)
+        .allSatisfy(
+            row ->
+                assertThat(row.detail()).matches("new .* median of 2 .*; old .* median of 2 .*"));
+  }
+
+  @Test
+  void verifyAloneMakesItsSignatureOnce() throws Exception {
+    assertThat(comparison("").verify().ratio()).isPositive();
+
+    assertThat(logged("starts")).containsExactly("old up", "new up");
     assertAllEnded();
   }
 

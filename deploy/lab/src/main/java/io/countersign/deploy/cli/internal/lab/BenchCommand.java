@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.lab;
 import io.countersign.deploy.bench.internal.Build;
 import io.countersign.deploy.bench.internal.Comparison;
 import io.countersign.deploy.bench.internal.Goal;
+import io.countersign.deploy.bench.internal.HistoryComparison;
 import io.countersign.deploy.bench.internal.TrialRing;
 import io.countersign.deploy.bench.internal.Workspace;
 import io.countersign.deploy.cli.CommandFailure;
@@ -40,8 +41,8 @@ import picocli.CommandLine.Option;
           + " runs a demo. Some requests are approved in advance with the cards in the ring's"
           + " directory.",
       "With --against, it also times the commands of this build and of another. Each build gets"
-          + " a temporary ring, so stop your own. That run takes about twenty minutes.",
-      "Example: countersign lab bench --against ../countersign-0.1.0",
+          + " a temporary ring, so stop your own. That run takes about half an hour.",
+      "Example: countersign lab bench --against ../countersign-0.2.0",
       "Exit codes: 0 measured, whatever the result; 1 local error; 2 remote error, or a part"
           + " could not be measured."
     },
@@ -130,8 +131,8 @@ public final class BenchCommand implements Callable<Integer> {
     if (bits != null || !BenchPart.withoutOtherBuild().containsAll(parts)) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "--bits and the parts sign, verify, status, help, build, up and memory compare two"
-              + " builds: name the other's source tree with --against");
+          "--bits and the parts sign, verify, status, help, build, up, memory, records and refreshed"
+              + " need a comparison of two builds: name the other's source tree with --against");
     }
     RingFolder folder = options.existing();
     RingMeasurements measurements = new RingMeasurements(parts, load, engine(), workspace, report);
@@ -142,6 +143,7 @@ public final class BenchCommand implements Callable<Integer> {
   private void compare(Workspace workspace, Build other) throws IOException, InterruptedException {
     Set<BenchPart> parts = only.isEmpty() ? BenchPart.withOtherBuild() : EnumSet.copyOf(only);
     Set<BenchPart> ofOwnRing = BenchPart.withoutOtherBuild();
+    ofOwnRing.add(BenchPart.refreshed);
     ofOwnRing.retainAll(parts);
     ofOwnRing.remove(BenchPart.demo);
     RingMeasurements measurements =
@@ -151,13 +153,9 @@ public final class BenchCommand implements Callable<Integer> {
       Path unused = own.sources(); // Fails now, and not after a quarter of an hour.
     }
     List<String> shape = bits == null ? List.of() : List.of("--bits", bits.toString());
-    Comparison comparison =
-        new Comparison(
-            workspace,
-            own,
-            other,
-            new Comparison.Settings(load.rounds, load.repeats, load.builds, SETTLING, shape),
-            Console::say);
+    Comparison.Settings settings =
+        new Comparison.Settings(load.rounds, load.repeats, load.builds, SETTLING, shape);
+    Comparison comparison = new Comparison(workspace, own, other, settings, Console::say);
     comparison.prepare();
 
     Set<Goal> ofRings =
@@ -173,6 +171,10 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (parts.contains(BenchPart.help)) {
       report.attempt(() -> report.add(comparison.help()));
+    }
+    if (parts.contains(BenchPart.records)) {
+      HistoryComparison histories = new HistoryComparison(workspace, own, settings, Console::say);
+      report.attempt(() -> report.addAll(histories.measure(comparison.ownRing())));
     }
     if (!ofOwnRing.isEmpty() || load.plot != null) {
       report.attempt(() -> measure(comparison.ownRing(), measurements));

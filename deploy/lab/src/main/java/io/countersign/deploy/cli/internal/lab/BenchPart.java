@@ -20,7 +20,9 @@ enum BenchPart {
   help,
   build,
   up,
-  memory;
+  memory,
+  records,
+  refreshed;
 
   /** Returns the parts that a running ring is enough for. */
   static Set<BenchPart> withoutOtherBuild() {
@@ -30,7 +32,7 @@ enum BenchPart {
   /** Returns the parts that have a goal in terms of what users wait for, and the ring's limit. */
   static Set<BenchPart> withOtherBuild() {
     Set<BenchPart> parts = EnumSet.range(cost, coordinator);
-    parts.addAll(EnumSet.range(demo, memory));
+    parts.addAll(EnumSet.range(demo, refreshed));
     return parts;
   }
 }

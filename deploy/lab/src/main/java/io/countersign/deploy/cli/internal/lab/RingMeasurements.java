@@ -12,6 +12,7 @@ import io.countersign.deploy.bench.RingBench;
 import io.countersign.deploy.bench.Row;
 import io.countersign.deploy.bench.StartBench;
 import io.countersign.deploy.bench.internal.Build;
+import io.countersign.deploy.bench.internal.Goal;
 import io.countersign.deploy.bench.internal.NodeOptions;
 import io.countersign.deploy.bench.internal.PackagedOptions;
 import io.countersign.deploy.bench.internal.ThreadDump;
@@ -31,6 +32,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -70,6 +72,16 @@ record RingMeasurements(
   }
 
   void ofRunning(RingFolder folder) throws IOException, InterruptedException {
+    List<ProcessHandle> processes = new ArrayList<>();
+    for (String name : folder.nodeNames()) {
+      new NodeProcess(folder.node(name)).alive().ifPresent(processes::add);
+    }
+    if (Set.copyOf(processes).size() < processes.size()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "the nodes share one process, so their costs cannot be told apart: run countersign down,"
+              + " then up without --one-process");
+    }
     measure(folder, /* packaged= */ false);
   }
 
@@ -87,7 +99,8 @@ record RingMeasurements(
         primitives();
       }
       boolean capacity = wants(BenchPart.cost, BenchPart.tail) || load.plot != null;
-      if (capacity || wants(BenchPart.single, BenchPart.batch, BenchPart.coordinator)) {
+      if (capacity
+          || wants(BenchPart.single, BenchPart.batch, BenchPart.refreshed, BenchPart.coordinator)) {
         warmUp(bench);
       }
       if (capacity) {
@@ -107,7 +120,24 @@ record RingMeasurements(
         Console.say("timing a demo");
         report.add(starts.demo());
       }
+      if (wants(BenchPart.refreshed)) {
+        // Last, because the other parts use the key's sharing as it was.
+        refreshedBatch(
+            folder,
+            new RateBench(
+                folder, session.access(), key, session.api(), orders, engine, Console::say));
+      }
     }
+  }
+
+  private void refreshedBatch(RingFolder folder, RateBench rates)
+      throws IOException, InterruptedException {
+    Console.say("refreshing key " + KEY);
+    List<String> refresh = List.of("key", "refresh", KEY, "-y", "--wait", "10m");
+    workspace.run(Build.own(), folder, folder.path(), refresh).successfully();
+    Row batch = rates.batch(workspace, Build.own(), load.files, load.rounds);
+    report.add(
+        Goal.REFRESHED.row("after a refresh, " + batch.name(), batch.ratio(), batch.detail()));
   }
 
   private boolean wants(BenchPart... any) {
