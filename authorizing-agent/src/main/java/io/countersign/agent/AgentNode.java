@@ -15,6 +15,7 @@ import io.countersign.protocol.internal.node.ContentReceiver;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.internal.node.NoticeLog;
+import io.countersign.protocol.internal.node.RecordBacklog;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
@@ -62,6 +63,7 @@ public final class AgentNode {
   private final SigningPool signers;
   private final NoticeLog notices;
   private final RecordTaker records;
+  private final RecordBacklog backlog;
   private final Map<String, ActorRef<AgentActor.Message>> agents = new LinkedHashMap<>();
   private final HeadSpeaker speaker;
   private final ContentReceiver largeContent;
@@ -136,6 +138,7 @@ public final class AgentNode {
             setup.ring(),
             setup.records(),
             context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
+    this.backlog = new RecordBacklog(setup.ring());
     this.responder = new CardResponder(context, setup, hosted, signers, log, this::logRefusal);
     this.speaker = HeadSpeaker.of(setup.name(), setup.identity());
     this.heads = setup.history().heads();
@@ -247,7 +250,11 @@ public final class AgentNode {
         return onHeads(opened.from(), told);
       }
       if (opened.message() instanceof AgentProtocol.AgentNextRecord told) {
-        return onNextRecord(opened.from(), told);
+        return onNextRecord(opened.from(), told.record());
+      }
+      if (opened.message() instanceof AgentProtocol.AgentNextRecords range) {
+        backlog.replace(opened.from(), range.first(), range.records());
+        return takeFromBacklog();
       }
       throw new WireException(
           "wire:type",
@@ -299,9 +306,9 @@ public final class AgentNode {
   }
 
   /** Starts applying a configuration record. There is no reply: the next status report shows it. */
-  private Behavior<Message> onNextRecord(String from, AgentProtocol.AgentNextRecord told) {
+  private Behavior<Message> onNextRecord(String from, String record) {
     try {
-      records.begin(told.record()).ifPresent(kept -> context.pipeToSelf(kept, RecordStored::new));
+      records.begin(record).ifPresent(kept -> context.pipeToSelf(kept, RecordStored::new));
     } catch (EvidenceException e) {
       String detail = from + " sent an invalid configuration record: " + e.getMessage();
       notices.badMessage(e.check(), detail);
@@ -322,7 +329,14 @@ public final class AgentNode {
 
   private Behavior<Message> onRecordLogged(RecordLogged logged) {
     records.obey(logged.next());
-    return Behaviors.same();
+    return takeFromBacklog();
+  }
+
+  private Behavior<Message> takeFromBacklog() {
+    return backlog
+        .next()
+        .map(next -> onNextRecord(next.from(), next.record()))
+        .orElse(Behaviors.same());
   }
 
   /**

@@ -24,6 +24,12 @@ sealed interface CoreMessage {
   /** The next configuration record, as received by the front and not yet verified. */
   record RecordReceived(String from, String record) implements CoreMessage {}
 
+  /** Consecutive configuration records, not yet verified. */
+  record RecordsReceived(String from, DeviceProtocol.NextRecords range) implements CoreMessage {}
+
+  /** A configuration record was applied, so the next of the backlog may follow. */
+  record RecordApplied() implements CoreMessage {}
+
   /** The result of storing the next configuration record on disk. */
   record RecordKept(Ring.@Nullable Next next, @Nullable Throwable failure) implements CoreMessage {}
 

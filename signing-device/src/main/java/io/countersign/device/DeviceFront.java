@@ -177,7 +177,9 @@ final class DeviceFront {
     try {
       EnvelopeOpener.Opened opened = endpoint.open(net.sealed());
       if (opened.message() instanceof DeviceProtocol.NextRecord next) {
-        forwardRecord(opened.from(), next);
+        forwardRecord(opened.from(), new CoreMessage.RecordReceived(opened.from(), next.record()));
+      } else if (opened.message() instanceof DeviceProtocol.NextRecords range) {
+        forwardRecord(opened.from(), new CoreMessage.RecordsReceived(opened.from(), range));
       } else if (opened.message() instanceof DeviceProtocol message) {
         complete(opened.from(), message, InboundBudget.cost(net.sealed()), now);
       } else if (opened.message() instanceof TransferProtocol transfer) {
@@ -285,13 +287,14 @@ final class DeviceFront {
   }
 
   /**
-   * Passes a configuration record to the core, one at a time so that no queue builds up. There is
-   * no reply: the coordinator sees the current record in the status report and resends if needed.
+   * Passes configuration records to the core, one message at a time so that no queue builds up.
+   * There is no reply: the coordinator sees the current record in the status report and resends if
+   * needed.
    */
-  private void forwardRecord(String from, DeviceProtocol.NextRecord next) {
+  private void forwardRecord(String from, CoreMessage received) {
     if (!recordWithCore && lockOuts.left(from, monotonic()).isEmpty()) {
       recordWithCore = true;
-      core.tell(new CoreMessage.RecordReceived(from, next.record()));
+      core.tell(received);
     }
   }
 

@@ -17,6 +17,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
+import io.countersign.protocol.internal.node.RecordBacklog;
 import io.countersign.protocol.wire.EnvelopeOpener;
 import io.countersign.protocol.wire.HeadSpeaker;
 import io.countersign.protocol.wire.RecordTaker;
@@ -67,6 +68,7 @@ public final class MessageServer {
   private final DeviceQueue line;
   private final ForwardingCheck check;
   private final RecordTaker records;
+  private final RecordBacklog backlog;
   private boolean linked;
 
   sealed interface Message {}
@@ -117,6 +119,7 @@ public final class MessageServer {
             setup.ring(),
             setup.records(),
             context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
+    this.backlog = new RecordBacklog(setup.ring());
     this.speaker = HeadSpeaker.of(setup.name(), setup.identity());
   }
 
@@ -193,7 +196,12 @@ public final class MessageServer {
   private void pass(EnvelopeOpener.Opened opened) {
     String from = opened.from();
     if (opened.message() instanceof ServerProtocol.ServerNextRecord told) {
-      take(from, told);
+      take(from, told.record());
+      return;
+    }
+    if (opened.message() instanceof ServerProtocol.ServerNextRecords range) {
+      backlog.replace(from, range.first(), range.records());
+      takeFromBacklog();
       return;
     }
     if (!(opened.message() instanceof Pass message)) {
@@ -219,15 +227,20 @@ public final class MessageServer {
    * Verifies and stores the next configuration record. There is no reply: the coordinator sees the
    * current record in the status report.
    */
-  private void take(String from, ServerProtocol.ServerNextRecord told) {
+  private void take(String from, String record) {
     if (lockOuts.left(from, monotonic()).isPresent()) {
       return;
     }
     try {
-      records.begin(told.record()).ifPresent(kept -> context.pipeToSelf(kept, RecordKept::new));
+      records.begin(record).ifPresent(kept -> context.pipeToSelf(kept, RecordKept::new));
     } catch (EvidenceException e) {
-      throw new WireException(e.check(), String.valueOf(e.getMessage())).sentBy(from);
+      log.refused(e.check(), String.valueOf(e.getMessage()));
+      failed(from);
     }
+  }
+
+  private void takeFromBacklog() {
+    backlog.next().ifPresent(next -> take(next.from(), next.record()));
   }
 
   private Behavior<Message> onRecordKept(RecordKept kept) {
@@ -286,7 +299,11 @@ public final class MessageServer {
   }
 
   private Behavior<Message> onSynced() {
+    long before = setup.ring().sequence();
     log.synced();
+    if (setup.ring().sequence() > before) {
+      takeFromBacklog();
+    }
     flush();
     return Behaviors.same();
   }

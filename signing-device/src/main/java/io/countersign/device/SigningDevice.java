@@ -11,8 +11,10 @@ import io.countersign.device.CoreMessage.Asked;
 import io.countersign.device.CoreMessage.Flush;
 import io.countersign.device.CoreMessage.Happened;
 import io.countersign.device.CoreMessage.Prepared;
+import io.countersign.device.CoreMessage.RecordApplied;
 import io.countersign.device.CoreMessage.RecordKept;
 import io.countersign.device.CoreMessage.RecordReceived;
+import io.countersign.device.CoreMessage.RecordsReceived;
 import io.countersign.device.CoreMessage.Reshared;
 import io.countersign.device.CoreMessage.SharesReloaded;
 import io.countersign.device.CoreMessage.Synced;
@@ -28,6 +30,7 @@ import io.countersign.device.internal.core.Input;
 import io.countersign.device.internal.core.Step;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.node.RecordBacklog;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
@@ -58,6 +61,8 @@ import java.util.concurrent.Executor;
  *   Synced                    carry out the effects that waited for that batch
  *   Unwritable                halt: see HaltedDevice
  *   RecordReceived            verify the next configuration record, store it on disk
+ *   RecordsReceived           the same for the first of several; the others wait in the backlog
+ *   RecordApplied             the same for the next record of the backlog
  *   RecordKept                step the core, which logs the record and then applies it
  *   SharesReloaded            report the shares reloaded after a configuration change
  *   Reshared                  send the reply of the ReshareRunner, which gets all resharing messages
@@ -83,6 +88,7 @@ public final class SigningDevice {
   private final ShareRehearsal rehearsal;
   private final Executor compute;
   private final RecordTaker records;
+  private final RecordBacklog backlog;
   private final HeadSpeaker speaker;
   private final EffectQueue effects = new EffectQueue();
   private CoreState state = CoreState.EMPTY;
@@ -107,6 +113,7 @@ public final class SigningDevice {
     this.resharing = new ReshareRunner(context, setup, locks);
     this.rehearsal = new ShareRehearsal(setup, locks, resharing.thread());
     this.records = new RecordTaker(setup.ring(), setup.records(), compute);
+    this.backlog = new RecordBacklog(setup.ring());
     this.head = setup.log().head();
     this.speaker = HeadSpeaker.of(setup.name(), setup.identity());
   }
@@ -148,6 +155,8 @@ public final class SigningDevice {
         .onMessage(Flush.class, message -> onFlush())
         .onMessage(Synced.class, message -> onSynced())
         .onMessage(RecordReceived.class, this::onRecordReceived)
+        .onMessage(RecordsReceived.class, this::onRecordsReceived)
+        .onMessage(RecordApplied.class, message -> onRecordApplied())
         .onMessage(RecordKept.class, this::onRecordKept)
         .onMessage(SharesReloaded.class, this::onSharesReloaded)
         .onMessage(Reshared.class, this::onReshared)
@@ -274,18 +283,36 @@ public final class SigningDevice {
   }
 
   private Behavior<CoreMessage> onRecordReceived(RecordReceived told) {
-    try {
-      records.begin(told.record()).ifPresent(kept -> context.pipeToSelf(kept, RecordKept::new));
-      front.tell(new DeviceFront.RecordJudged(told.from(), Optional.empty()));
-    } catch (EvidenceException e) {
-      front.tell(new DeviceFront.RecordJudged(told.from(), Optional.of(e.check())));
-      return step(
-          new Input.Unreadable(
-              e.check(),
-              told.from() + " sent an invalid configuration record: " + e.getMessage(),
-              now()));
-    }
+    front.tell(new DeviceFront.RecordJudged(told.from(), take(told.from(), told.record())));
     return Behaviors.same();
+  }
+
+  private Behavior<CoreMessage> onRecordsReceived(RecordsReceived told) {
+    backlog.replace(told.from(), told.range().first(), told.range().records());
+    Optional<String> wrong = backlog.next().flatMap(next -> take(next.from(), next.record()));
+    front.tell(new DeviceFront.RecordJudged(told.from(), wrong));
+    return Behaviors.same();
+  }
+
+  private Behavior<CoreMessage> onRecordApplied() {
+    backlog
+        .next()
+        .map(next -> new DeviceFront.RecordJudged(next.from(), take(next.from(), next.record())))
+        .filter(judged -> judged.wrong().isPresent())
+        .ifPresent(front::tell);
+    return Behaviors.same();
+  }
+
+  /** Starts applying a configuration record. Returns the failed check if it is invalid. */
+  private Optional<String> take(String from, String record) {
+    try {
+      records.begin(record).ifPresent(kept -> context.pipeToSelf(kept, RecordKept::new));
+      return Optional.empty();
+    } catch (EvidenceException e) {
+      String detail = from + " sent an invalid configuration record: " + e.getMessage();
+      step(new Input.Unreadable(e.check(), detail, now()));
+      return Optional.of(e.check());
+    }
   }
 
   private Behavior<CoreMessage> onRecordKept(RecordKept kept) {
@@ -358,6 +385,9 @@ public final class SigningDevice {
       reloadShares();
       unlocking.settle();
       resharing.tick();
+      if (backlog.next().isPresent()) {
+        context.getSelf().tell(new RecordApplied());
+      }
     } else if (effect instanceof Effect.Note note) {
       log(note);
     } else {

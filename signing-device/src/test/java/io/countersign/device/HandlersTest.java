@@ -53,6 +53,7 @@ class HandlersTest {
             DeviceProtocol.Rehearse.class,
             DeviceProtocol.Rehearsed.class,
             DeviceProtocol.AskRecord.class,
+            DeviceProtocol.NextRecords.class,
             DeviceProtocol.NextRecord.class);
   }
 

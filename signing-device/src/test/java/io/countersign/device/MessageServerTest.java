@@ -6,6 +6,8 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.countersign.device.internal.server.DeviceQueue;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.log.LogRecord;
@@ -16,6 +18,7 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.EnvelopeOpener;
 import io.countersign.protocol.wire.EnvelopeSealer;
 import io.countersign.protocol.wire.HeadStatement;
+import io.countersign.protocol.wire.RecordTaker;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.SealedEnvelope;
 import io.countersign.protocol.wire.ServerProtocol;
@@ -110,6 +113,10 @@ class MessageServerTest {
   }
 
   private void start(NodeLog log) {
+    start(log, RING.ring(), next -> {});
+  }
+
+  private void start(NodeLog log, Ring ring, RecordTaker.Keeper records) {
     LockOutPolicy strict =
         new LockOutPolicy(3, Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(1));
     server =
@@ -118,7 +125,7 @@ class MessageServerTest {
                 MessageServer.create(
                     new MessageServerSetup(
                         SERVER,
-                        RING.ring(),
+                        ring,
                         RING.identity(SERVER),
                         RING.agreement(SERVER),
                         log,
@@ -127,7 +134,7 @@ class MessageServerTest {
                         clock,
                         new SecureRandom(),
                         DeviceLimits.DEFAULT.with(strict),
-                        next -> {},
+                        records,
                         new LockOutMemory()))));
   }
 
@@ -140,6 +147,33 @@ class MessageServerTest {
   @AfterAll
   static void shutDown() {
     KIT.shutdownTestKit();
+  }
+
+  @Test
+  void appliesARangeInOrderAndSkipsTheRecordsThatItHas() throws Exception {
+    Ring ahead = RING.freshRing();
+    List<String> records = new ArrayList<>();
+    for (String name : List.of(TestRing.VISITOR, "agent-1-1", "agent-1-2")) {
+      String record = RING.next(ahead, RingChange.of(ahead).revoke(name));
+      ahead.take(ahead.next(record));
+      records.add(record);
+    }
+    Ring own = RING.freshRing();
+    own.take(own.next(records.get(0)));
+    BlockingQueue<String> kept = new LinkedBlockingQueue<>();
+    stop();
+    start(
+        NodeLog.create(
+            folder.resolve("other"), DeviceLog.owner(SERVER, RING.identity(SERVER)), clock),
+        own,
+        next -> kept.add(next.text()));
+
+    server
+        .orElseThrow()
+        .tell(sealer.seal(SERVER, new ServerProtocol.ServerNextRecords(1, records)));
+
+    assertThat(kept.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(records.get(1));
+    assertThat(kept.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(records.get(2));
   }
 
   @Test

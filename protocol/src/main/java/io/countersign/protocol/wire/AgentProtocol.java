@@ -115,6 +115,13 @@ public sealed interface AgentProtocol extends WireMessage {
    */
   record AgentNextRecord(String record) implements AgentProtocol {}
 
+  /** See {@link DeviceProtocol.NextRecords}. */
+  record AgentNextRecords(long first, List<String> records) implements AgentProtocol {
+    public AgentNextRecords {
+      records = List.copyOf(records);
+    }
+  }
+
   /**
    * Asks a machine's card to prove its keys. Sent only to a node that reads records of version 3.
    */

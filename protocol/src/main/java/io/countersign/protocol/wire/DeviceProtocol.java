@@ -279,6 +279,18 @@ public sealed interface DeviceProtocol extends WireMessage {
   record NextRecord(String record) implements DeviceProtocol {}
 
   /**
+   * Consecutive configuration records, each to be applied like a {@link NextRecord}. Sent only to a
+   * node that is behind and announces format version 4.
+   *
+   * @param first the sequence number of the first
+   */
+  record NextRecords(long first, List<String> records) implements DeviceProtocol {
+    public NextRecords {
+      records = List.copyOf(records);
+    }
+  }
+
+  /**
    * Asks for a configuration record that the coordinator lacks. The device answers with {@link
    * NextRecord} or {@link Refused}. Sent only to a device that announces format version 4.
    */

@@ -97,6 +97,13 @@ public sealed interface ServerProtocol extends WireMessage {
    */
   record ServerNextRecord(String record) implements ServerProtocol {}
 
+  /** See {@link DeviceProtocol.NextRecords}. */
+  record ServerNextRecords(long first, List<String> records) implements ServerProtocol {
+    public ServerNextRecords {
+      records = List.copyOf(records);
+    }
+  }
+
   /**
    * The reply to a probe, instead of {@link ServerState}, while the message server forwards nothing
    * because it cannot write its log (I7). It resumes automatically.

@@ -78,7 +78,7 @@ public record InboundRouter(
     }
   }
 
-  /** Has the next configuration record sent to a node that reports an older one. */
+  /** Has the next configuration records sent to a node that reports an older one. */
   private void catchUpIfBehind(String party, Role role, long sequence) {
     if (sequence < ring.sequence()) {
       distributor.tell(new ConfigDistributor.Behind(party, role, sequence));

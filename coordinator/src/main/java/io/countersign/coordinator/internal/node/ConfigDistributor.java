@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *   Offer   the current record          the same reply, nothing else
  *   Offer   another is being applied    Busy
  *   Offer   anything else               NotTaken with the failed check
- *   Behind  a node has an older record  it is sent the one that follows
+ *   Behind  a node has an older record  it is sent those that follow: see CatchUpWindow
  *   Ahead   a device has a later one    it is asked for the one that follows ours
  *   Fetched the answer of such a device as Offer, without a reply
  *   the disk or audit log fails         not applied; a log failure halts the coordinator
@@ -58,11 +58,14 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
    */
   private static final Duration HEAD_START = Duration.ofMillis(250);
 
-  /** Minimum interval between records sent to one node that is behind. */
+  /** Minimum interval between messages sent to one node that is behind. */
   private static final Duration TELL_AGAIN = Duration.ofMillis(400);
 
   /** The format version from which devices answer {@link DeviceProtocol.AskRecord}. */
   private static final int SERVES_RECORDS = 4;
+
+  /** The format version from which nodes read {@link DeviceProtocol.NextRecords}. */
+  private static final int READS_RANGES = 4;
 
   public sealed interface Message {}
 
@@ -110,7 +113,7 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
   private record Announced(Ring.Next next, ActorRef<CoordinatorCommand.RecordReply> replyTo)
       implements Message {}
 
-  private record Read(Behind whom, Optional<String> record, @Nullable Throwable failure)
+  private record Read(Behind whom, List<String> records, @Nullable Throwable failure)
       implements Message {}
 
   private final TimerScheduler<Message> timers;
@@ -122,6 +125,7 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
   private final ActorRef<SecureChannel.Message> channel;
   private final ActorRef<Notice> parent;
   private final Map<String, Long> toldAt = new HashMap<>();
+  private final Map<String, CatchUpWindow> windows = new HashMap<>();
 
   /** By device: the record for which it was asked, until it answers. */
   private final Map<String, Long> asked = new HashMap<>();
@@ -256,26 +260,44 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
   }
 
   private void tell(String party, Role role, String record, int formatVersion) {
-    Optional<WireMessage> message =
-        switch (role) {
-          case DEVICE -> Optional.of(new DeviceProtocol.NextRecord(record));
-          case AGENTS -> Optional.of(new AgentProtocol.AgentNextRecord(record));
-          case MESSAGE_SERVER -> Optional.of(new ServerProtocol.ServerNextRecord(record));
-          case COORDINATOR, REQUESTER, HEARTBEAT, SATELLITE, SERVICE -> Optional.empty();
-        };
-    message.ifPresent(
-        m ->
-            channel.tell(
-                new SecureChannel.SendRecord(new SecureChannel.Send(party, m), formatVersion)));
+    single(role, record).ifPresent(message -> channel.tell(send(party, message, formatVersion)));
+  }
+
+  private static SecureChannel.SendRecord send(String party, WireMessage message, int version) {
+    return new SecureChannel.SendRecord(new SecureChannel.Send(party, message), version);
+  }
+
+  private static Optional<WireMessage> single(Role role, String record) {
+    return switch (role) {
+      case DEVICE -> Optional.of(new DeviceProtocol.NextRecord(record));
+      case AGENTS -> Optional.of(new AgentProtocol.AgentNextRecord(record));
+      case MESSAGE_SERVER -> Optional.of(new ServerProtocol.ServerNextRecord(record));
+      case COORDINATOR, REQUESTER, HEARTBEAT, SATELLITE, SERVICE -> Optional.empty();
+    };
+  }
+
+  private static Optional<WireMessage> range(Role role, long first, List<String> records) {
+    return switch (role) {
+      case DEVICE -> Optional.of(new DeviceProtocol.NextRecords(first, records));
+      case AGENTS -> Optional.of(new AgentProtocol.AgentNextRecords(first, records));
+      case MESSAGE_SERVER -> Optional.of(new ServerProtocol.ServerNextRecords(first, records));
+      case COORDINATOR, REQUESTER, HEARTBEAT, SATELLITE, SERVICE -> Optional.empty();
+    };
   }
 
   private Behavior<Message> onBehind(Behind behind) {
-    if (behind.sequence() >= 0 && behind.sequence() < ring.sequence() && takeTurn(behind.party())) {
+    long reported = behind.sequence();
+    if (reported >= 0 && reported < ring.sequence() && takeTurn(behind.party())) {
+      Duration now = NodeClock.monotonic(setup.clock());
+      CatchUpWindow last = windows.get(behind.party());
+      CatchUpWindow window =
+          last == null ? CatchUpWindow.first(reported, now) : last.next(reported, now);
+      windows.put(behind.party(), window);
       getContext()
           .pipeToSelf(
-              CompletableFuture.supplyAsync(() -> read(behind.sequence() + 1), disk),
-              (record, failure) ->
-                  new Read(behind, failure == null ? record : Optional.empty(), failure));
+              CompletableFuture.supplyAsync(() -> read(window), disk),
+              (records, failure) ->
+                  new Read(behind, failure == null ? records : List.of(), failure));
     }
     return this;
   }
@@ -331,28 +353,37 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
     return this;
   }
 
-  private Optional<String> read(long sequence) {
+  private List<String> read(CatchUpWindow window) {
     try {
-      return setup.records().text(sequence);
+      return window.read(setup.records(), ring.sequence());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   private Behavior<Message> onRead(Read read) {
-    if (read.record().isEmpty()) {
+    Behind node = read.whom();
+    List<String> records = read.records();
+    int version = ring.formatVersion();
+    if (records.isEmpty()) {
       getContext()
           .getLog()
           .error(
               "cannot update {}, which is at configuration record {}: the next record is missing or"
                   + " unreadable here",
-              read.whom().party(),
-              read.whom().sequence(),
+              node.party(),
+              node.sequence(),
               read.failure());
+    } else if (records.size() == 1) {
+      tell(node.party(), node.role(), records.get(0), version);
+    } else {
+      WireMessage all = range(node.role(), node.sequence() + 1, records).orElseThrow();
+      WireMessage first = single(node.role(), records.get(0)).orElseThrow();
+      channel.tell(
+          new SecureChannel.SendRecords(
+              send(node.party(), all, Math.max(version, READS_RANGES)),
+              send(node.party(), first, version)));
     }
-    read.record()
-        .ifPresent(
-            text -> tell(read.whom().party(), read.whom().role(), text, ring.formatVersion()));
     return this;
   }
 }

@@ -55,6 +55,9 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
    */
   record SendRecord(Send send, int formatVersion) implements Message {}
 
+  /** Sends several records in one message if the node reads that, and otherwise only the first. */
+  record SendRecords(SendRecord all, SendRecord first) implements Message {}
+
   /** Asks for the format versions that nodes have announced. */
   public record ShowVersions(ActorRef<Map<String, Integer>> replyTo) implements Message {}
 
@@ -113,6 +116,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
         .onMessage(Open.class, this::onReceived)
         .onMessage(Send.class, this::onSend)
         .onMessage(SendRecord.class, this::onSendRecord)
+        .onMessage(SendRecords.class, this::onSendRecords)
         .onMessage(ShowVersions.class, this::onShowVersions)
         .onMessage(ShowBuilds.class, this::onShowBuilds)
         .onSignal(PostStop.class, signal -> onStop())
@@ -151,6 +155,12 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   private Behavior<Message> onSendRecord(SendRecord message) {
     Send send = message.send();
     return versions.reads(send.to(), message.formatVersion()) ? onSend(send) : this;
+  }
+
+  private Behavior<Message> onSendRecords(SendRecords message) {
+    SendRecord all = message.all();
+    return onSendRecord(
+        versions.reads(all.send().to(), all.formatVersion()) ? all : message.first());
   }
 
   private Behavior<Message> onShowBuilds(ShowBuilds message) {

@@ -209,7 +209,7 @@ class ConfigDistributorTest {
   }
 
   @Test
-  void aNodeThatIsBehindIsToldTheRecordAfterItsOwn() throws IOException {
+  void aNodeThatIsBehindIsToldTheRecordsAfterItsOwn() throws IOException {
     records.keep(ring.next(first));
     ring.take(ring.next(first));
     String second = revoking("agent-1-1");
@@ -217,13 +217,20 @@ class ConfigDistributorTest {
     ring.take(ring.next(second));
 
     distributor.tell(new ConfigDistributor.Behind("device-1", Role.DEVICE, 0));
-    assertThat(told(1)).containsEntry("device-1", new DeviceProtocol.NextRecord(first));
+    var all =
+        new SecureChannel.Send(
+            "device-1", new DeviceProtocol.NextRecords(1, List.of(first, second)));
+    var forOlderBuild = new SecureChannel.Send("device-1", new DeviceProtocol.NextRecord(first));
+    channel.expectMessage(
+        new SecureChannel.SendRecords(
+            new SecureChannel.SendRecord(all, 4),
+            new SecureChannel.SendRecord(forOlderBuild, ring.formatVersion())));
     distributor.tell(new ConfigDistributor.Behind("agents-1", Role.AGENTS, 1));
     assertThat(told(1)).containsEntry("agents-1", new AgentProtocol.AgentNextRecord(second));
     for (int i = 0; i < 20; i++) {
       distributor.tell(new ConfigDistributor.Behind("device-1", Role.DEVICE, 0));
     }
-    distributor.tell(new ConfigDistributor.Behind("device-2", Role.DEVICE, 0));
+    distributor.tell(new ConfigDistributor.Behind("device-2", Role.DEVICE, 1));
     assertThat(told(1)).as("not device-1 again at once").containsKey("device-2");
     distributor.tell(new ConfigDistributor.Behind("device-1", Role.DEVICE, 2));
     distributor.tell(new ConfigDistributor.Behind("device-1", Role.DEVICE, -1));

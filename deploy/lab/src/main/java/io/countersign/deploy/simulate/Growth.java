@@ -96,6 +96,7 @@ public final class Growth {
     World first = World.of(1, null);
     GrownRing grown = new GrownRing(first, size);
     growth.records(first, grown);
+    growth.catchUp(grown);
     StoredRequests.write(first, size.requests(), growth.journal(), folder.resolve("log"));
     growth.auditLog(grown.fixture());
     growth.running(
@@ -113,7 +114,7 @@ public final class Growth {
     Octets pin = world.known().ring().genesis();
     RecordFiles files = new RecordFiles(folder.resolve("ring.jws"));
     time(
-        "catch up: verify and store all records",
+        "a client verifies and stores all records",
         true,
         1,
         () -> {
@@ -154,6 +155,22 @@ public final class Growth {
           texts.stream().skip(1).forEach(history::add);
           return history;
         });
+  }
+
+  private void catchUp(GrownRing grown) throws IOException {
+    Duration waited =
+        time(
+            "a device catches up: its work and the coordinator's",
+            true,
+            ROUNDS,
+            () -> {
+              World world = World.of(1, grown.fixture(), Optional.empty(), null);
+              try (Site site = new Site(world, Optional.empty())) {
+                return CatchUp.run(site, site.devices.get(0), grown.records());
+              }
+            });
+    costs.add(
+        new Cost("a device catches up: waiting for probes", true, waited.toNanos() / 1e6, "ms"));
   }
 
   private void auditLog(FixtureRing known) throws IOException {

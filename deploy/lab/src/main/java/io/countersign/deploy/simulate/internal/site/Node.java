@@ -95,7 +95,7 @@ public abstract class Node {
   /** Returns the ring configuration that a process starting now would load. */
   public final Ring ring(SimulatedDisk.Mount files) {
     if (!takesRecords) {
-      return world.known().ring();
+      return ringAtStart;
     }
     Ring own = world.known().ownRing(files.records().values());
     ringAtStart = own.snapshot();
@@ -105,6 +105,11 @@ public abstract class Node {
   /** Returns the configuration with which the current process started. */
   final Ring ringAtStart() {
     return ringAtStart;
+  }
+
+  /** Gives the node a ring of its own instead of the site's. Call it before the first start. */
+  public final void startWith(Ring own) {
+    ringAtStart = own;
   }
 
   /** Lets the node apply configuration records from its next start on. */

@@ -34,6 +34,7 @@ public final class SimulatedDisk {
   private final Map<Long, String> records = new TreeMap<>();
   private @Nullable Mark mark;
   private boolean full;
+  private boolean instant;
   private BiConsumer<Step, String> watcher = (step, content) -> {};
 
   /** The number of durable log entries. */
@@ -144,7 +145,7 @@ public final class SimulatedDisk {
       return task -> {
         if (timeline.isBlocking()) {
           task.run();
-        } else if (ended) {
+        } else if (ended || instant) {
           timeline.ready(task);
         } else {
           boolean slow = random.nextInt(SLOW_ONE_IN) == 0;
@@ -175,6 +176,11 @@ public final class SimulatedDisk {
   /** Reports every later step, with the content written. */
   public void watch(BiConsumer<Step, String> steps) {
     watcher = steps;
+  }
+
+  /** Makes writes take no simulated time. */
+  public void skipDelays() {
+    instant = true;
   }
 
   public Mount mount() {
