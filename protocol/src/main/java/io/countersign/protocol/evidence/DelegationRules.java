@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence;
 import static io.countersign.protocol.evidence.RingSuccession.require;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -16,8 +17,8 @@ final class DelegationRules {
 
   private DelegationRules() {}
 
-  /** Checks one record by itself. */
-  static void check(RingView ring) {
+  /** Checks one record by itself. Of the approvers, it checks only those given. */
+  static void check(RingView ring, Set<String> approvers) {
     Delegations all = ring.policy.delegations();
     requireDistinct("held key", all.held().stream().map(Delegations.Held::name).toList());
     requireDistinct("served key", all.served().stream().map(Delegations.Served::name).toList());
@@ -38,28 +39,30 @@ final class DelegationRules {
     }
     all.held().forEach(held -> checkHeld(ring, held));
     all.served().forEach(served -> checkServed(ring, served));
-    ring.policy.people().forEach(person -> requireTrustedNodes(ring, person.name()));
-    ring.enrolments.forEach(
-        (name, card) ->
-            require(
-                firstNode(all, name).equals(card.enrolment().heldAt())
-                    && all.servedBy(name).orElse("").equals(card.enrolment().servedBy()),
-                () ->
-                    "the record and the enrolment of "
-                        + name
-                        + " disagree on where the key is held"));
+    approvers.stream()
+        .filter(name -> ring.policy.person(name).isPresent())
+        .forEach(name -> requireTrustedNodes(ring, name));
+    for (String name : approvers) {
+      EnrolledCard card = ring.enrolments.get(name);
+      require(
+          card == null
+              || (firstNode(all, name).equals(card.enrolment().heldAt())
+                  && all.servedBy(name).orElse("").equals(card.enrolment().servedBy())),
+          () -> "the record and the enrolment of " + name + " disagree on where the key is held");
+    }
     all.roles().forEach(role -> checkRole(ring, role));
   }
 
   /** Checks a change. */
-  static void check(RingView before, RingView next) {
-    check(next);
+  static void check(RingView before, RingView next, Set<String> approvers) {
+    check(next, approvers);
     Delegations was = before.policy.delegations();
     Delegations is = next.policy.delegations();
     require(
         Set.copyOf(is.revoked()).containsAll(was.revoked()),
         "it restores a revoked delegation: make a new one");
-    for (Ring.Agent agent : next.agents.values()) {
+    for (Ring.Agent agent :
+        approvers.stream().map(next.agents::get).filter(Objects::nonNull).toList()) {
       String name = agent.name();
       Optional<Ring.Agent> old = Optional.ofNullable(before.agents.get(name));
       require(

@@ -3,6 +3,8 @@ package io.countersign.protocol.evidence;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * A verified enrolment in a record's policy.
@@ -17,20 +19,26 @@ record EnrolledCard(String text, Enrolment enrolment, String serial, Octets agre
    * Verifies the enrolments of a policy and returns them by approver.
    *
    * @param known those of the previous record, which are not verified again
+   * @param approvers the only names whose policy entries can differ from that record
    * @throws EvidenceException as {@link Enrolment#verified}
    */
-  static Map<String, EnrolledCard> of(AccessPolicy policy, Map<String, EnrolledCard> known) {
-    Map<String, String> texts = new LinkedHashMap<>();
-    policy.people().forEach(person -> texts.put(person.name(), person.enrolment()));
-    policy.machines().stream()
-        .filter(machine -> !machine.enrolment().isEmpty())
-        .forEach(machine -> texts.put(machine.name(), machine.enrolment()));
-    Map<String, EnrolledCard> cards = new LinkedHashMap<>();
-    texts.forEach(
-        (name, text) -> {
-          EnrolledCard old = known.get(name);
-          cards.put(name, old != null && old.text.equals(text) ? old : verified(text));
-        });
+  static Map<String, EnrolledCard> of(
+      AccessPolicy policy, Map<String, EnrolledCard> known, Set<String> approvers) {
+    Map<String, EnrolledCard> cards = new LinkedHashMap<>(known);
+    for (String name : approvers) {
+      Optional<String> text =
+          policy
+              .machine(name)
+              .map(AccessPolicy.Machine::enrolment)
+              .filter(given -> !given.isEmpty())
+              .or(() -> policy.person(name).map(AccessPolicy.Person::enrolment));
+      EnrolledCard old = known.get(name);
+      if (text.isEmpty()) {
+        cards.remove(name);
+      } else if (old == null || !old.text.equals(text.get())) {
+        cards.put(name, verified(text.get()));
+      }
+    }
     return cards;
   }
 

@@ -97,6 +97,10 @@ final class KeySets {
       Set<String> changed) {
     KeySets sets = new KeySets(parties, agents);
     List<RingRecord.KeyEntry> entries = next.keys();
+    if (entries.equals(before.record.keys())) {
+      sets.keys.putAll(before.keys);
+      return sets.checked(changed::contains);
+    }
     List<KeySet> known = List.copyOf(before.keys.values());
     boolean allStay = entries.size() >= known.size();
     for (int i = 0; i < entries.size(); i++) {

@@ -4,6 +4,7 @@ import static io.countersign.protocol.evidence.RingSuccession.require;
 
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -36,7 +37,7 @@ final class MembershipRules {
       }
     }
     for (int i = 0; i < last.agents().size(); i++) {
-      if (!last.agents().get(i).equals(next.agents().get(i))) {
+      if (!Objects.equals(last.agents().get(i), next.agents().get(i))) {
         checkAgent(last.agents().get(i), next.agents().get(i));
       }
     }
@@ -87,13 +88,16 @@ final class MembershipRules {
   }
 
   /** Checks names, cards and policy entries against the ring's past. */
-  static void check(RingView before, RingView next) {
+  static void check(RingView before, RingView next, Set<String> approvers) {
     for (Ring.Party party : next.parties.values()) {
       if (!before.parties.containsKey(party.name())) {
         checkNewName(party, next);
       }
     }
-    next.agents.values().forEach(agent -> checkApprover(before, next, agent));
+    approvers.stream()
+        .map(next.agents::get)
+        .filter(Objects::nonNull)
+        .forEach(agent -> checkApprover(before, next, agent));
     for (Ring.Agent added :
         next.registrations.subList(before.registrations.size(), next.registrations.size())) {
       require(

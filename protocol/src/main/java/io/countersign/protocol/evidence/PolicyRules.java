@@ -2,9 +2,12 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.PolicyForm;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -15,13 +18,23 @@ import java.util.stream.Collectors;
 final class PolicyRules {
   private PolicyRules() {}
 
-  static void check(RingView ring) {
-    List<EvidenceException> problems = PolicyForm.problems(ring.policy, scope(ring));
+  /**
+   * @param approvers the people to check; the others passed in the record before
+   */
+  static void check(RingView ring, Set<String> approvers) {
+    List<AccessPolicy.Person> people =
+        ring.policy.people().stream().filter(person -> approvers.contains(person.name())).toList();
+    List<EvidenceException> problems =
+        PolicyForm.problems(ring.policy, people, scope(ring, approvers));
     if (!problems.isEmpty()) {
       throw problems.get(0);
     }
     Map<String, List<String>> purposes =
-        ring.keys.values().stream()
+        ring.policy.limits().stream()
+            .map(AccessPolicy.Limits::name)
+            .distinct()
+            .map(ring.keys::get)
+            .filter(Objects::nonNull)
             .collect(Collectors.toMap(Ring.KeySet::name, key -> key.record().purposes().names()));
     List<String> ofLimits = LimitTerms.problems(ring.policy, purposes);
     require(ofLimits.isEmpty(), String.join("; ", ofLimits));
@@ -31,9 +44,14 @@ final class PolicyRules {
     }
   }
 
-  private static PolicyForm.Scope scope(RingView ring) {
+  private static PolicyForm.Scope scope(RingView ring, Set<String> approvers) {
+    Set<String> named = new HashSet<>(approvers);
+    ring.policy.machines().forEach(machine -> named.add(machine.name()));
+    ring.policy.requesters().forEach(requester -> named.add(requester.person()));
     return new PolicyForm.Scope(
-        ring.agents.values().stream()
+        named.stream()
+            .map(ring.agents::get)
+            .filter(Objects::nonNull)
             .collect(Collectors.toMap(Ring.Agent::name, Ring.Agent::revoked)),
         ring.parties.values().stream()
             .filter(party -> party.role().submitsRequests())

@@ -3,8 +3,10 @@ package io.countersign.protocol.evidence;
 import io.countersign.protocol.evidence.RingRecord.AgentEntry;
 import io.countersign.protocol.evidence.RingRecord.KeyEntry;
 import io.countersign.protocol.evidence.RingRecord.PartyEntry;
+import io.countersign.protocol.evidence.internal.Index;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The difference between a configuration record and its predecessor: the content of a {@link
@@ -35,7 +37,7 @@ record RecordDelta(
     static <T> Edits<T> between(List<T> before, List<T> after) {
       List<Edit<T>> set = new ArrayList<>();
       for (int at = 0; at < after.size(); at++) {
-        if (at >= before.size() || !before.get(at).equals(after.get(at))) {
+        if (at >= before.size() || !Objects.equals(before.get(at), after.get(at))) {
           set.add(new Edit<>(at, after.get(at)));
         }
       }
@@ -61,7 +63,7 @@ record RecordDelta(
         }
       }
       require(after.size() == size, "a list has " + after.size() + " entries, not " + size);
-      return after;
+      return Index.edited(before, after);
     }
   }
 

@@ -95,6 +95,9 @@ record RingPast(
 
   private static Map<BigInteger, Long> keysAdded(Optional<RingView> before, RingView now) {
     Map<BigInteger, Long> known = before.map(last -> last.past.keysAdded()).orElse(Map.of());
+    if (before.isPresent() && before.get().record.keys().equals(now.record.keys())) {
+      return known;
+    }
     Map<BigInteger, Long> added = new HashMap<>(known);
     now.keys.values().forEach(key -> added.putIfAbsent(key.modulus(), now.record.issued()));
     return added.size() == known.size() ? known : added;

@@ -1,8 +1,10 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.ChangedApprovers;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.Versions;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -62,10 +64,12 @@ final class RingSuccession {
       FixedMembershipRules.checkRights(before, next);
       checkUsable(next);
     } else {
-      PolicyRules.check(next);
-      MembershipRules.check(before, next);
+      Set<String> approvers =
+          ChangedApprovers.between(before.configuration(), next.configuration());
+      PolicyRules.check(next, approvers);
+      MembershipRules.check(before, next, approvers);
       CustodyRules.check(before, next);
-      DelegationRules.check(before, next);
+      DelegationRules.check(before, next, approvers);
       ServiceRules.check(before, next);
       SoftwareRules.check(before, next);
       checkUsable(next);
@@ -75,10 +79,11 @@ final class RingSuccession {
 
   /** Runs the rules of version 3 for record 0. */
   static void checkFirst(RingView first) {
-    PolicyRules.check(first);
+    Set<String> approvers = ChangedApprovers.all(first.configuration());
+    PolicyRules.check(first, approvers);
     MembershipRules.checkFirst(first);
     CustodyRules.checkFirst(first);
-    DelegationRules.check(first);
+    DelegationRules.check(first, approvers);
     ServiceRules.check(first);
     SoftwareRules.check(first);
     QuorumRules.checkFirst(first);
@@ -183,13 +188,14 @@ final class RingSuccession {
     int need = swa.record().threshold();
     require(
         left >= need,
-        "it leaves %d devices with their quorum for the key swa, which needs %d%s"
-            .formatted(
-                left,
-                need,
-                hasExpiredCards(next)
-                    ? "; cards have expired: run 'countersign ring renew --all' first"
-                    : ""));
+        () ->
+            "it leaves %d devices with their quorum for the key swa, which needs %d%s"
+                .formatted(
+                    left,
+                    need,
+                    hasExpiredCards(next)
+                        ? "; cards have expired: run 'countersign ring renew --all' first"
+                        : ""));
   }
 
   private static boolean hasExpiredCards(RingView ring) {
@@ -204,12 +210,13 @@ final class RingSuccession {
   private static boolean isUsable(RingView ring, Ring.KeySet key, KeyRecord.Device device) {
     Ring.Party party = ring.parties.get(device.name());
     List<Ring.Agent> agents = ring.agentsByDevice.getOrDefault(device.name(), List.of());
+    int quorum = ring.quorum(key, device.name());
     long left =
         agents.stream()
             .filter(a -> a.keys().contains(key.name()))
             .filter(a -> !ring.revokes(a) && a.notAfter() > ring.record.issued())
+            .limit(Math.max(0, quorum))
             .count();
-    int quorum = ring.quorum(key, device.name());
     return party != null
         && !party.revoked()
         && left >= quorum

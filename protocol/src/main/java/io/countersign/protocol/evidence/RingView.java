@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import io.countersign.protocol.evidence.internal.ChangedApprovers;
 import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.lang.ref.WeakReference;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -96,7 +98,11 @@ final class RingView {
     parties.values().stream()
         .filter(p -> p.role() == Role.MESSAGE_SERVER)
         .forEach(this::checkMessageServer);
-    addAgents(before.orElse(null));
+    Set<String> approvers =
+        before
+            .map(last -> ChangedApprovers.between(last.configuration(), content))
+            .orElseGet(() -> ChangedApprovers.all(content));
+    addAgents(before.orElse(null), approvers);
     this.agentsByDevice =
         Map.copyOf(registrations.stream().collect(groupingBy(Ring.Agent::device)));
     this.guards = GuardRules.read(record.guards(), parties);
@@ -109,13 +115,14 @@ final class RingView {
         Math.max(
             Math.max(version, keyFormatVersion(newKeys(before))),
             before.map(last -> last.formatVersion).orElse(version));
-    this.enrolments = EnrolledCard.of(policy, before.map(last -> last.enrolments).orElse(Map.of()));
-    enrolments.forEach(
-        (name, card) -> {
-          if (before.isEmpty() || !card.equals(before.get().enrolments.get(name))) {
-            changed.add(name);
-          }
-        });
+    Map<String, EnrolledCard> enrolled = before.map(last -> last.enrolments).orElse(Map.of());
+    this.enrolments = EnrolledCard.of(policy, enrolled, approvers);
+    for (String name : approvers) {
+      EnrolledCard card = enrolments.get(name);
+      if (card != null && !card.equals(enrolled.get(name))) {
+        changed.add(name);
+      }
+    }
     this.settled = pending.parts() == 0 ? record.sequence() : before.orElseThrow().settled;
     this.past = RingPast.of(before, this);
     this.continuity = before.map(last -> last.continuity.next(last, this)).orElse(Continuity.NONE);
@@ -369,8 +376,16 @@ final class RingView {
     }
   }
 
-  private void addAgents(@Nullable RingView last) {
-    Map<String, Ring.Agent> bySerial = new HashMap<>();
+  /**
+   * @param approvers the {@link ChangedApprovers}; the others keep their checked registrations
+   */
+  private void addAgents(@Nullable RingView last, Set<String> approvers) {
+    if (last != null) {
+      agents.putAll(last.agents);
+      registrationsByName.putAll(last.registrationsByName);
+      approvers.forEach(registrationsByName::remove);
+    }
+    Map<String, Ring.Agent> bySerial = new HashMap<>(2 * record.agents().size());
     for (int at = 0; at < record.agents().size(); at++) {
       RingRecord.AgentEntry entry = record.agents().get(at);
       Ring.Agent agent;
@@ -380,12 +395,18 @@ final class RingView {
         agent = read(entry);
         changed.add(entry.name());
       }
-      addAgent(agent, bySerial.putIfAbsent(agent.serial(), agent));
+      Ring.Agent twin = bySerial.putIfAbsent(agent.serial(), agent);
+      if (approvers.contains(agent.name())) {
+        addAgent(agent, twin);
+      } else {
+        requireOwnCard(agent, twin);
+      }
+      registrations.add(agent);
     }
   }
 
   private static <T> boolean has(List<T> entries, int at, T entry) {
-    return at < entries.size() && entries.get(at).equals(entry);
+    return at < entries.size() && Objects.equals(entries.get(at), entry);
   }
 
   private static Ring.Party read(RingRecord.PartyEntry entry) {
@@ -472,10 +493,7 @@ final class RingView {
                 + " has their card at '"
                 + Name.printable(agent.node())
                 + "', which is not an approvers' node");
-    if (twin != null && !twin.name().equals(agent.name())) {
-      throw new EvidenceException(
-          "ring-record", twin.name() + " and " + agent.name() + " have the same card");
-    }
+    requireOwnCard(agent, twin);
     List<Ring.Agent> own =
         registrationsByName.computeIfAbsent(agent.name(), unused -> new ArrayList<>(1));
     for (Ring.Agent other : own) {
@@ -496,8 +514,14 @@ final class RingView {
       }
     }
     own.add(agent);
-    registrations.add(agent);
-    agents.putIfAbsent(agent.name(), agent);
+    agents.put(agent.name(), own.get(0));
+  }
+
+  private static void requireOwnCard(Ring.Agent agent, Ring.@Nullable Agent twin) {
+    if (twin != null && !twin.name().equals(agent.name())) {
+      throw new EvidenceException(
+          "ring-record", twin.name() + " and " + agent.name() + " have the same card");
+    }
   }
 
   private static void check(boolean holds, String detail) {

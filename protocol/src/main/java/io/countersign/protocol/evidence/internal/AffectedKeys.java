@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.RingRecord;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -32,12 +33,14 @@ public final class AffectedKeys {
     Set<String> affected = new HashSet<>();
     // A resharing also entitles approvers who have no right yet.
     is.custody().reshares().forEach(order -> affected.add(order.key()));
+    Set<String> people =
+        ChangedApprovers.differing(was.people(), is.people(), AccessPolicy.Person::name);
     for (int at = 0; at < are.size(); at++) {
       RingRecord.AgentEntry agent = are.get(at);
       RingRecord.AgentEntry old = at < were.size() ? were.get(at) : agent;
       if (at >= were.size()
-          || !old.equals(agent)
-          || was.kind(agent.name()) != is.kind(agent.name())) {
+          || !Objects.equals(old, agent)
+          || (people.contains(agent.name()) && was.kind(agent.name()) != is.kind(agent.name()))) {
         if (holdsRole(is, old) || holdsRole(is, agent)) {
           return after.keyRecords();
         }

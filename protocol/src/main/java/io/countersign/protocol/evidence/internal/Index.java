@@ -2,13 +2,13 @@ package io.countersign.protocol.evidence.internal;
 
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.RandomAccess;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Index<T> {
-  private final Function<T, Collection<String>> names;
+  private final Function<T, List<String>> names;
 
-  private Index(Function<T, Collection<String>> names) {
+  private Index(Function<T, List<String>> names) {
     this.names = names;
   }
 
@@ -30,13 +30,21 @@ public final class Index<T> {
   }
 
   /** Returns an index for entries that are found under several names. */
-  public static <T> Index<T> byEach(Function<T, Collection<String>> names) {
+  public static <T> Index<T> byEach(Function<T, List<String>> names) {
     return new Index<>(names);
   }
 
   /** Returns an immutable copy that can be searched quickly, or the list itself if it is one. */
   public List<T> copyOf(List<T> entries) {
     return indexed(entries);
+  }
+
+  /**
+   * Returns the later of two lists, with as much of the earlier one's table as still holds. No
+   * object may be at two positions, in one list or across both.
+   */
+  public static <T> List<T> edited(List<T> before, List<T> after) {
+    return before instanceof Indexed<T> known ? known.editedTo(after) : after;
   }
 
   /** Returns the entries with a name, in their order. */
@@ -58,6 +66,9 @@ public final class Index<T> {
   }
 
   private static final class Indexed<T> extends AbstractList<T> implements RandomAccess {
+    /** Beyond this, building a new table is cheaper than editing one. */
+    private static final int MOST_EDITS = 16;
+
     private final Index<T> index;
     private final List<T> entries;
     private volatile @Nullable Map<String, List<T>> table;
@@ -83,6 +94,40 @@ public final class Index<T> {
         table = known;
       }
       return known;
+    }
+
+    /** Keeps the table if entries are only appended, or replaced under the same names. */
+    @SuppressWarnings("ReferenceEquality") // Equal entries at two positions are two entries.
+    Indexed<T> editedTo(List<T> after) {
+      Indexed<T> next = new Indexed<>(index, List.copyOf(after));
+      Map<String, List<T>> known = table;
+      if (known == null || after.size() < size()) {
+        return next;
+      }
+      Map<String, List<T>> edited = new HashMap<>(known);
+      int edits = 0;
+      for (int at = 0; at < after.size(); at++) {
+        T is = after.get(at);
+        T was = at < size() ? get(at) : null;
+        if (is == was) {
+          continue;
+        }
+        List<String> names = index.names.apply(is);
+        if (++edits > MOST_EDITS || (was != null && !names.equals(index.names.apply(was)))) {
+          return next;
+        }
+        for (String name : Set.copyOf(names)) {
+          List<T> named = new ArrayList<>(edited.getOrDefault(name, List.of()));
+          if (was == null) {
+            named.add(is);
+          } else {
+            named.replaceAll(entry -> entry == was ? is : entry);
+          }
+          edited.put(name, named);
+        }
+      }
+      next.table = edited;
+      return next;
     }
 
     @Override

@@ -53,8 +53,14 @@ public final class PolicyForm {
    * Returns the first problem of each entry that has one, with the check code {@code ring-record}.
    */
   public static List<EvidenceException> problems(AccessPolicy policy, Scope ring) {
+    return problems(policy, policy.people(), ring);
+  }
+
+  /** Like {@link #problems(AccessPolicy, Scope)}, for only some of the policy's people. */
+  public static List<EvidenceException> problems(
+      AccessPolicy policy, List<AccessPolicy.Person> people, Scope ring) {
     PolicyForm form = new PolicyForm(policy, ring);
-    form.each("person", policy.people(), AccessPolicy.Person::name, form::person);
+    form.each("person", people, AccessPolicy.Person::name, form::person);
     form.each("machine", policy.machines(), AccessPolicy.Machine::name, form::machine);
     form.each("requester", policy.requesters(), AccessPolicy.Requester::name, form::requester);
     form.each("key", policy.keys(), AccessPolicy.Key::name, form::key);

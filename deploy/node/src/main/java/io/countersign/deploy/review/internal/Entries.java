@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.Software;
+import io.countersign.protocol.evidence.internal.ChangedApprovers;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.internal.unwrap.DomainRoots;
 import io.countersign.protocol.time.internal.Durations;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -91,8 +93,12 @@ final class Entries {
       }
     }
     policy.requesters().forEach(entries::requester);
+    Set<String> approvers = ChangedApprovers.between(other, configuration);
     for (AccessPolicy.Person person : policy.people()) {
       String name = person.name();
+      if (!approvers.contains(name)) {
+        continue;
+      }
       entries.entry("approver", name);
       if (!others.person(name).equals(Optional.of(person))
           || !Members.kind(others, name).equals(Members.kind(policy, name))) {
@@ -100,8 +106,8 @@ final class Entries {
       }
     }
     policy.machines().forEach(entries::machine);
-    Map<String, List<RingRecord.AgentEntry>> known = registrations(other);
-    registrations(configuration)
+    Map<String, List<RingRecord.AgentEntry>> known = registrations(other, approvers);
+    registrations(configuration, approvers)
         .forEach(
             (name, at) -> {
               entries.entry("approver", name);
@@ -133,8 +139,12 @@ final class Entries {
     return at < entries.size() && entries.get(at).equals(entry);
   }
 
-  private static Map<String, List<RingRecord.AgentEntry>> registrations(Configuration of) {
-    return grouped(of.record().agents(), RingRecord.AgentEntry::name, agent -> agent);
+  private static Map<String, List<RingRecord.AgentEntry>> registrations(
+      Configuration of, Set<String> names) {
+    return grouped(
+        of.record().agents().stream().filter(agent -> names.contains(agent.name())).toList(),
+        RingRecord.AgentEntry::name,
+        agent -> agent);
   }
 
   private static boolean isListed(AccessPolicy policy, String approver) {
