@@ -240,6 +240,10 @@ final class Problem extends RuntimeException {
         : Optional.empty();
   }
 
+  Document document() {
+    return new Document("urn:countersign:" + code, title, status, detail, code, request);
+  }
+
   HttpResponse response() {
     return HttpResponse.create()
         .addHeaders(headers)
@@ -248,8 +252,6 @@ final class Problem extends RuntimeException {
             HttpEntities.create(
                 ContentTypes.create(
                     MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8)),
-                Json.write(
-                    new Document(
-                        "urn:countersign:" + code, title, status, detail, code, request))));
+                Json.write(document())));
   }
 }

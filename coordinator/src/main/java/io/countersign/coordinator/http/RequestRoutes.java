@@ -72,6 +72,7 @@ final class RequestRoutes {
     return concat(
         pathEnd(() -> onGet(() -> list(request, requester))),
         pathEnd(() -> onPost(() -> submit(request, requester, Routes.waitOf(request, setup)))),
+        path("range", () -> onPost(() -> submitRange(request, requester))),
         path("grants", () -> onGet(() -> mandates.grants(request, requester))),
         pathPrefix(segment(), prefix -> oneRequest(request, prefix, requester)));
   }
@@ -132,14 +133,34 @@ final class RequestRoutes {
                 throw Problem.badRequest(
                     IDEMPOTENCY_KEY + " must equal the nonce of the signed request");
               }
-              return new ContentAdmission(asker, setup.ring())
-                  .refusal(signed, body.content())
-                  .thenCompose(
-                      why ->
-                          why.isPresent()
-                              ? knownOrRefused(signed, why.get())
-                              : submit(signed, body, waitFor));
-            });
+              return submitIfAdmitted(signed, body, waitFor);
+            })
+        .thenApply(Submitted::response);
+  }
+
+  private CompletionStage<HttpResponse> submitRange(HttpRequest request, String requester) {
+    Duration waitFor = Routes.waitOf(request, setup);
+    return bodies
+        .read(request, RangeBody.class)
+        .thenCompose(
+            range ->
+                range.submit(
+                    entry ->
+                        submitIfAdmitted(admitted(entry, requester), entry, waitFor)
+                            .thenApply(Submitted::view),
+                    problem -> problem.refusal(requester).ifPresent(asker.coordinator()::tell)))
+        .thenApply(Routes::ok);
+  }
+
+  private CompletionStage<Submitted> submitIfAdmitted(
+      SignedRequest signed, SubmitBody body, Duration waitFor) {
+    return new ContentAdmission(asker, setup.ring())
+        .refusal(signed, body.content())
+        .thenCompose(
+            why ->
+                why.isPresent()
+                    ? knownOrRefused(signed, why.get())
+                    : submit(signed, body, waitFor));
   }
 
   /** The header is a structured field string (RFC 8941); many clients leave out the quotes. */
@@ -151,8 +172,7 @@ final class RequestRoutes {
    * Handles a check that may pass at one time and fail at another: refuses a new request, but
    * returns one that was accepted before (I6).
    */
-  private CompletionStage<HttpResponse> knownOrRefused(
-      SignedRequest signed, EvidenceException why) {
+  private CompletionStage<Submitted> knownOrRefused(SignedRequest signed, EvidenceException why) {
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.Reply> replyTo) ->
@@ -186,7 +206,7 @@ final class RequestRoutes {
     return signed;
   }
 
-  private CompletionStage<HttpResponse> submit(
+  private CompletionStage<Submitted> submit(
       SignedRequest signed, SubmitBody body, Duration waitFor) {
     boolean isUse = body.mandate().isPresent();
     if (isUse ? !body.approvals().isEmpty() : body.slot().isPresent()) {
@@ -216,14 +236,14 @@ final class RequestRoutes {
             new CoordinatorCommand.Submit(signed, body.content().orElse(null), approvals, replyTo));
   }
 
-  private CompletionStage<HttpResponse> answer(
+  private CompletionStage<Submitted> answer(
       SignedRequest signed, CoordinatorCommand.Reply reply, Duration waitFor) {
     if (reply instanceof CoordinatorCommand.NotTaken no) {
       return knownOrRefused(signed, no.why());
     }
     return reply instanceof CoordinatorCommand.Accepted && !waitFor.isZero()
         ? found(signed.id(), signed.request().requester(), waitFor)
-            .thenApply(found -> submitted(whole(found), found.view().over()))
+            .thenApply(found -> new Submitted(whole(found), found.view().over()))
         : CompletableFuture.completedFuture(submitted(reply));
   }
 
@@ -236,20 +256,24 @@ final class RequestRoutes {
         .thenApply(reply -> Routes.ok(found(reply).view()));
   }
 
-  private static HttpResponse submitted(CoordinatorCommand.Reply reply) {
+  private static Submitted submitted(CoordinatorCommand.Reply reply) {
     return reply instanceof CoordinatorCommand.Accepted accepted
-        ? submitted(accepted.view(), /* known= */ false)
-        : submitted(whole(found(reply)), /* known= */ true);
+        ? new Submitted(accepted.view(), /* known= */ false)
+        : new Submitted(whole(found(reply)), /* known= */ true);
   }
 
   /**
+   * The result of a submission.
+   *
    * @param known true if the request was accepted earlier or has already ended
    */
-  private static HttpResponse submitted(RequestView view, boolean known) {
-    return known
-        ? Routes.ok(view)
-        : Routes.json(StatusCodes.ACCEPTED.intValue(), view)
-            .addHeader(RawHeader.create("Location", "/v1/requests/" + view.id()));
+  private record Submitted(RequestView view, boolean known) {
+    HttpResponse response() {
+      return known
+          ? Routes.ok(view)
+          : Routes.json(StatusCodes.ACCEPTED.intValue(), view)
+              .addHeader(RawHeader.create("Location", "/v1/requests/" + view.id()));
+    }
   }
 
   private CompletionStage<HttpResponse> list(HttpRequest request, String requester) {

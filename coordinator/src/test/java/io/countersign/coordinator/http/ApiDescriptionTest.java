@@ -110,6 +110,8 @@ class ApiDescriptionTest {
     Mandate grant = samples.grant(1);
     api.send("/v1/requests", MandateSamples.body(grant.parent(), grant.content(), Map.of()), "");
     String end = "{\"statement\": \"" + samples.end(grant) + "\"}";
+    String range = "{\"entries\": [{\"request\": \"x\", \"slot\": 0}]}";
+    calls.put("submitRange", () -> api.send("/v1/requests/range", range, ""));
     calls.put("listGrants", () -> api.send("/v1/requests/grants", "", ""));
     calls.put(
         "endMandate",

@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -76,6 +77,58 @@ class MandateApiTest {
     assertThat(evidence.get("request").asText())
         .contains(
             Base64.getUrlEncoder().withoutPadding().encodeToString(batch.content().toByteArray()));
+  }
+
+  private String entry(Mandate batch, int number, int slot) {
+    return MandateSamples.body(
+        samples.use(batch, number, number),
+        MandateSamples.document(number),
+        Map.of("mandate", batch.parent().id().hex(), "slot", slot));
+  }
+
+  private static HttpResponse<String> range(List<String> entries) throws Exception {
+    return api.send(
+        REQUESTS + "/range?wait=30", "{\"entries\":[" + String.join(",", entries) + "]}", "");
+  }
+
+  @Test
+  void eachEntryOfARangeIsJudgedAlone() throws Exception {
+    Mandate batch = samples.batch(4);
+    String id = approved(batch);
+    JsonNode first =
+        json(range(
+                List.of(
+                    entry(batch, 0, 0),
+                    entry(batch, 1, 3),
+                    "{\"request\":\"x\",\"slot\":1}",
+                    entry(batch, 2, 2))))
+            .get("entries");
+    assertThat(first)
+        .extracting(one -> one.path("state").asText())
+        .containsExactly("signed", "", "", "signed");
+    assertThat(first.at("/1/detail").asText()).contains("mandate:entry");
+    assertThat(first.at("/2/status").asInt()).isEqualTo(422);
+
+    json(
+        api.send(
+            REQUESTS + "/" + id + "/end", "{\"statement\": \"" + samples.end(batch) + "\"}", ""));
+    JsonNode second = json(range(List.of(entry(batch, 2, 2), entry(batch, 3, 3)))).get("entries");
+    assertThat(second.at("/0/signature").asText())
+        .isNotEmpty()
+        .isEqualTo(first.at("/3/signature").asText());
+    assertThat(second.at("/1/detail").asText()).contains("mandate:ended");
+  }
+
+  @Test
+  void aMalformedRangeIsRefusedWhole() throws Exception {
+    String entry = entry(samples.batch(2), 0, 0);
+    for (List<String> entries :
+        List.of(
+            Collections.nCopies(RangeBody.MAX_ENTRIES + 1, entry),
+            List.of(entry, "null"),
+            List.of(entry, "{\"request\":\"x\"}"))) {
+      assertThat(range(entries).statusCode()).isEqualTo(400);
+    }
   }
 
   @Test
