@@ -92,7 +92,7 @@ class LargeRingTest {
   }
 
   /** Returns relaxed timeouts, because all devices share one machine's cores. */
-  private static CoordinatorLimits unhurried() {
+  static CoordinatorLimits unhurried() {
     CoordinatorLimits d = CoordinatorLimits.defaults();
     return new CoordinatorLimits(
         PATIENCE,

@@ -41,7 +41,9 @@ public final class Batches {
 
   private static final int LEAST_AT_ONCE = 8;
 
-  /** Each entry in progress takes a connection, whose handshake pays only over several entries. */
+  /**
+   * An entry that is sent alone takes a connection, whose handshake pays only over several entries.
+   */
   private static final int ENTRIES_PER_CONNECTION = 8;
 
   /** A longer document takes one of the few uploads that a coordinator allows a requester. */
@@ -166,9 +168,10 @@ public final class Batches {
       return new Result(batch, Collections.nCopies(items.size(), Optional.empty()));
     }
     Entries entries = new Entries(access, mandate, batch, deadline, new AtomicBoolean());
+    Ranges ranges = entries.ranges(items);
     List<Callable<Answer>> calls =
         IntStream.range(0, items.size())
-            .<Callable<Answer>>mapToObj(slot -> () -> entries.sign(slot, items.get(slot)))
+            .<Callable<Answer>>mapToObj(slot -> () -> entries.sign(slot, items.get(slot), ranges))
             .toList();
     return new Result(batch, all(calls, atOnce(items), each));
   }
@@ -180,7 +183,35 @@ public final class Batches {
    */
   private record Entries(
       RingAccess access, Mandate mandate, Answer batch, Instant deadline, AtomicBoolean stalled) {
-    Answer sign(int slot, ToBeSigned item) throws InterruptedException {
+    /** Returns the ranges of the short entries, if these fill one. */
+    Ranges ranges(List<ToBeSigned> items) {
+      List<Integer> slots =
+          IntStream.range(0, items.size())
+              .filter(slot -> !isLong(items.get(slot)))
+              .boxed()
+              .toList();
+      return new Ranges(
+          slots.size() < Ranges.SIZE ? List.of() : slots,
+          slot -> submission(slot, items.get(slot)),
+          range ->
+              access
+                  .coordinators()
+                  .post("/v1/requests/range", Submitter.ENTRY_HELD, Map.of("entries", range)));
+    }
+
+    private Map<String, Object> submission(int slot, ToBeSigned item) {
+      return Coordinators.submission(
+          access.pending().sign(request(slot, item)).jws().text(),
+          item.content().orElse(null),
+          Map.of("mandate", mandate.parent().id().hex(), "slot", slot));
+    }
+
+    Answer sign(int slot, ToBeSigned item, Ranges ranges) throws InterruptedException {
+      Optional<Answer> ended = stalled.get() ? Optional.empty() : ranges.ended(slot);
+      return ended.isPresent() ? ended.get() : signAlone(slot, item);
+    }
+
+    private Answer signAlone(int slot, ToBeSigned item) throws InterruptedException {
       SignedRequest use = access.pending().sign(request(slot, item));
       Duration left = Duration.between(Instant.now(), deadline);
       Duration wait = stalled.get() ? Duration.ZERO : Collections.max(List.of(left, ENTRY_WAIT));
@@ -238,12 +269,13 @@ public final class Batches {
    * more would exceed the requester's quotas of uploads and bytes, and be turned away as busy.
    */
   static int atOnce(List<ToBeSigned> items) {
-    long longDocuments =
-        items.stream()
-            .filter(item -> item.content().isPresent() && item.size() > SHORT_BYTES)
-            .count();
+    long longDocuments = items.stream().filter(Batches::isLong).count();
     int most = longDocuments > LEAST_AT_ONCE ? LEAST_AT_ONCE : MOST_AT_ONCE;
     return Math.max(LEAST_AT_ONCE, Math.min(most, items.size() / ENTRIES_PER_CONNECTION));
+  }
+
+  private static boolean isLong(ToBeSigned item) {
+    return item.content().isPresent() && item.size() > SHORT_BYTES;
   }
 
   private static List<Optional<Answer>> all(List<Callable<Answer>> calls, int atOnce, Listener each)

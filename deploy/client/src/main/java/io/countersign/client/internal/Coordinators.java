@@ -130,13 +130,18 @@ public final class Coordinators {
   byte[] submit(
       String signedRequest, @Nullable Octets content, Map<String, Object> fields, Duration wait)
       throws InterruptedException {
+    return post("/v1/requests", wait, submission(signedRequest, content, fields));
+  }
+
+  static Map<String, Object> submission(
+      String signedRequest, @Nullable Octets content, Map<String, Object> fields) {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("request", signedRequest);
     body.putAll(fields);
     if (content != null) {
       body.put("content", Base64.getEncoder().encodeToString(content.toByteArray()));
     }
-    return post("/v1/requests", wait, body);
+    return body;
   }
 
   private byte[] send(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits signed requests and follows them. Every call is idempotent. */
 public final class Submitter {
-  private static final Duration ENTRY_HELD = Duration.ofSeconds(10);
+  static final Duration ENTRY_HELD = Duration.ofSeconds(10);
 
   private final Coordinators coordinators;
   private final PendingRequests pending;

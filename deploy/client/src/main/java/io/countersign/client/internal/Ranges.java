@@ -1,0 +1,92 @@
+package io.countersign.client.internal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.client.ClientException;
+import io.countersign.protocol.evidence.Json;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
+
+/**
+ * The submission of a batch's entries in ranges, with one call for each range. An entry that its
+ * range does not finish is left to be submitted alone, which is idempotent, retries, and reports
+ * the entry's own error. Thread-safe.
+ */
+final class Ranges {
+  /**
+   * Half of the entries in progress, so that the ring works on one range while the next is made.
+   */
+  static final int SIZE = 32;
+
+  private final Map<Integer, Range> bySlot = new HashMap<>();
+  private final IntFunction<Map<String, Object>> submission;
+  private final Call call;
+
+  /** True once a coordinator has refused a whole call, as one of 0.2.0 does. */
+  private volatile boolean refused;
+
+  /** The call {@code POST /v1/requests/range}. */
+  @FunctionalInterface
+  interface Call {
+    byte[] post(List<Map<String, Object>> entries) throws InterruptedException;
+  }
+
+  private record Results(List<JsonNode> entries) {}
+
+  /**
+   * @param slots the entries that may travel in ranges
+   * @param submission makes the body that submits an entry
+   */
+  Ranges(List<Integer> slots, IntFunction<Map<String, Object>> submission, Call call) {
+    this.submission = submission;
+    this.call = call;
+    for (int from = 0; from < slots.size(); from += SIZE) {
+      Range range = new Range(slots.subList(from, Math.min(from + SIZE, slots.size())));
+      range.slots.forEach(slot -> bySlot.put(slot, range));
+    }
+  }
+
+  /** Returns an entry's final answer, if its range got one. The first caller submits the range. */
+  Optional<Answer> ended(int slot) throws InterruptedException {
+    Range range = bySlot.get(slot);
+    return range == null
+        ? Optional.empty()
+        : range.answer(slot).filter(answer -> answer.status().hasEnded());
+  }
+
+  private final class Range {
+    private final List<Integer> slots;
+    private final Map<Integer, Answer> answers = new HashMap<>();
+    private boolean sent;
+
+    Range(List<Integer> slots) {
+      this.slots = slots;
+    }
+
+    synchronized Optional<Answer> answer(int slot) throws InterruptedException {
+      if (!sent && !refused) {
+        sent = true;
+        try {
+          send();
+        } catch (ClientException e) {
+          if (!e.transientFailure()) {
+            refused = true;
+          }
+        }
+      }
+      return Optional.ofNullable(answers.get(slot));
+    }
+
+    private void send() throws InterruptedException {
+      byte[] json = call.post(slots.stream().map(submission::apply).toList());
+      List<JsonNode> results = Json.readIgnoringUnknown("api", json, Results.class).entries();
+      for (int i = 0; i < Math.min(slots.size(), results.size()); i++) {
+        if (results.get(i).has("state")) {
+          answers.put(slots.get(i), Answer.of(Json.write(results.get(i))));
+        }
+      }
+    }
+  }
+}
