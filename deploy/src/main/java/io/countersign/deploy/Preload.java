@@ -1,5 +1,6 @@
 package io.countersign.deploy;
 
+import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.FastProvider;
 import io.countersign.protocol.evidence.Json;
@@ -51,6 +52,10 @@ final class Preload implements Runnable {
   /** Returns a thread that is running if the command gains from it, and otherwise never started. */
   static Thread startFor(List<String> arguments) {
     boolean light = !arguments.isEmpty() && LIGHT.contains(arguments.get(0));
+    if (light) {
+      // JNA would run ldconfig for a search path. The system's loader finds libcrypto without one.
+      System.getProperties().putIfAbsent("jna.platform.library.path", "");
+    }
     Thread thread = new Thread(new Preload(!light), "preload");
     thread.setDaemon(true);
     if ((isListed(arguments, 1) || isListed(arguments, 2)) && !arguments.contains("--help")) {
@@ -72,6 +77,8 @@ final class Preload implements Runnable {
       if (verifies) {
         var unusedEngine = Engines.best();
         var unusedProvider = FastProvider.forVerification();
+      } else {
+        AgreementKey.fresh().close(); // Binds libcrypto's curves, for the identity key.
       }
       var unusedTls = SSLContext.getInstance("TLSv1.3");
     } catch (NoSuchAlgorithmException | IllegalStateException e) {
