@@ -128,6 +128,29 @@ final class RingView {
     this.continuity = before.map(last -> last.continuity.next(last, this)).orElse(Continuity.NONE);
   }
 
+  /** Restores a view that was validated before. */
+  RingView(RingState.Decoded state) {
+    this.record = state.content().record();
+    this.policy = state.content().policy();
+    this.hashes = state.hashes();
+    this.hash = hashes.get(hashes.size() - 1);
+    this.pending = state.head().pending();
+    addParties(null);
+    Set<String> approvers = ChangedApprovers.all(state.content());
+    addAgents(null, approvers);
+    this.agentsByDevice =
+        Map.copyOf(registrations.stream().collect(groupingBy(Ring.Agent::device)));
+    this.guards = GuardRules.read(record.guards(), parties);
+    this.keys = state.keys();
+    this.replaced = state.replaced();
+    this.formatVersion = state.head().formatVersion();
+    this.enrolments =
+        Lazy.map(() -> EnrolledCard.of(state.content().policy(), Map.of(), approvers));
+    this.settled = state.head().settled();
+    this.past = state.past();
+    this.continuity = state.continuity();
+  }
+
   /** Returns the number of the last record that was not an early part of a change. */
   long settled() {
     return settled;
@@ -409,7 +432,7 @@ final class RingView {
     return at < entries.size() && Objects.equals(entries.get(at), entry);
   }
 
-  private static Ring.Party read(RingRecord.PartyEntry entry) {
+  static Ring.Party read(RingRecord.PartyEntry entry) {
     Name.require("party", entry.name());
     return new Ring.Party(
         entry.name(),

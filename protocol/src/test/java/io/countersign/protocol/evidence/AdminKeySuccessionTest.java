@@ -59,6 +59,16 @@ class AdminKeySuccessionTest {
     assertThat(RingSuccession.versionFor(ring.view(), change.configuration(now))).isEqualTo(3);
   }
 
+  @Test
+  void aStateKeepsTheFormerAdminKey() {
+    Ring ring = MADE.freshRing();
+    Ring.KeySet former = ring.swa();
+    ring.take(ring.next(MADE.next(ring, succeed(ring, agent(ring.record()).keys()))));
+
+    assertThat(RingState.decodeTrusted(RingState.encode(ring)).retiredKeys())
+        .containsExactly(former);
+  }
+
   private void refused(String reason, RingChange change) {
     assertThatThrownBy(() -> change.record(now))
         .hasMessageStartingWith("ring-record:change")

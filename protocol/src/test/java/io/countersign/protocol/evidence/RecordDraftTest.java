@@ -238,8 +238,11 @@ class RecordDraftTest {
 
   private void take(RecordDraft draft) {
     String text = FORGE.signed(draft.unsigned().payload().toByteArray()).text();
+    Ring restored = RingState.decodeTrusted(RingState.encode(ring));
     chain.add(text);
     ring.take(ring.next(text));
+    restored.take(restored.next(text));
+    assertThat(RingState.encode(restored)).isEqualTo(RingState.encode(ring));
   }
 
   private AdminDocument asked(byte[] document) {
