@@ -2,6 +2,7 @@ package io.countersign.client.internal;
 
 import com.typesafe.config.Config;
 import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.deploy.config.internal.StateFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The contents of a requester's {@code client.conf}. Paths in it are relative to its directory.
@@ -23,6 +25,7 @@ public record ClientSettings(
     String requester,
     Path firstRecord,
     Octets firstRecordHash,
+    Optional<StateFile> state,
     Map<String, String> coordinators,
     Path identityKey,
     Path keystore,
@@ -73,10 +76,20 @@ public record ClientSettings(
         config.getString("requester"),
         directory.resolve(config.getString("record.file")),
         Octets.of(HexFormat.of().parseHex(config.getString("record.sha256"))),
+        state(config, directory),
         coordinators,
         directory.resolve(config.getString("identity")),
         directory.resolve(config.getString("tls.keystore")),
         directory.resolve(config.getString("tls.passphrase-file")));
+  }
+
+  private static Optional<StateFile> state(Config config, Path directory) {
+    return config.hasPath("record.state")
+        ? Optional.of(
+            new StateFile(
+                directory.resolve(config.getString("record.state.file")),
+                Octets.of(HexFormat.of().parseHex(config.getString("record.state.sha256")))))
+        : Optional.empty();
   }
 
   private static void requireMode(Path path, String pattern, String fault, String mode)

@@ -7,13 +7,12 @@ import io.countersign.client.SigningOptions;
 import io.countersign.client.SigningResult;
 import io.countersign.client.ToBeSigned;
 import io.countersign.deploy.config.internal.RecordFiles;
-import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.config.internal.StateCache;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
@@ -84,18 +83,18 @@ public final class RingAccess implements AutoCloseable {
    */
   public static RingAccess open(Path clientConf) throws IOException {
     try {
-      return open(ClientSettings.read(clientConf));
+      return open(clientConf, ClientSettings.read(clientConf));
     } catch (EvidenceException | CheckFailed | TlsException | IllegalArgumentException e) {
       throw new IOException("cannot use " + clientConf + ": " + e.getMessage(), e);
     }
   }
 
-  private static RingAccess open(ClientSettings settings) throws IOException {
+  private static RingAccess open(Path clientConf, ClientSettings settings) throws IOException {
     Ring ring =
-        Ring.pinned(
-            TextFile.line(settings.firstRecord(), Jws.MAX_CHARS), settings.firstRecordHash());
+        new StateCache(
+                clientConf, settings.firstRecord(), settings.firstRecordHash(), settings.state())
+            .load();
     RecordFiles records = new RecordFiles(settings.firstRecord());
-    records.apply(ring, next -> {});
     TlsKeys tls = TlsKeys.read(settings.keystore(), settings.passphraseFile());
     byte[] pem = SecretFile.read(settings.identityKey());
     try {

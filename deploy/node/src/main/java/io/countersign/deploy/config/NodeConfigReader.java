@@ -12,6 +12,7 @@ import io.countersign.deploy.config.NodeConfig.MessageServerPart;
 import io.countersign.deploy.config.NodeConfig.Part;
 import io.countersign.deploy.config.NodeConfig.TlsFiles;
 import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.deploy.config.internal.StateFile;
 import io.countersign.device.LockOutPolicy;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.internal.Versions;
@@ -68,6 +69,13 @@ public final class NodeConfigReader {
    * @throws ConfigException listing all problems of the file and of the files that it names
    */
   public static ClientConfig readClient(Path file) {
+    return readRequester(file).config();
+  }
+
+  /** A {@code client.conf}, with the state that it pins. */
+  record Requester(ClientConfig config, Optional<StateFile> state) {}
+
+  static Requester readRequester(Path file) {
     Problems problems = new Problems();
     String heading = "Requests cannot be made with " + file;
     if (problems.trusted("configuration", file)) {
@@ -75,14 +83,15 @@ public final class NodeConfigReader {
       refuseLaterVersion(config, problems);
       if (problems.isEmpty()) {
         Path base = file.toAbsolutePath().normalize().resolveSibling("");
-        ClientConfig read = client(new Fields(config, "", base, problems), base, problems);
+        Requester requester = client(new Fields(config, "", base, problems), base, problems);
+        ClientConfig read = requester.config();
         if (problems.isEmpty()) {
           problems.trusted("ring record", read.recordFile());
           problems.secret("identity key", read.identity());
           problems.secret("TLS key", read.tls().keystore());
           problems.secret("passphrase of the TLS key", read.tls().passphraseFile());
           problems.throwIfAny(heading);
-          return read;
+          return requester;
         }
       }
     }
@@ -90,20 +99,34 @@ public final class NodeConfigReader {
     throw new IllegalStateException("validation failed without reporting a problem");
   }
 
-  private static ClientConfig client(Fields fields, Path base, Problems problems) {
+  private static Requester client(Fields fields, Path base, Problems problems) {
     version(fields, problems);
     String ring = name(fields, "ring", problems);
     String requester = name(fields, "requester", problems);
     Fields record = fields.object("record");
     Path recordFile = record.path("file");
     Octets pin = pin(record.text("sha256"), problems);
+    Optional<StateFile> state =
+        record.has("state")
+            ? Optional.of(state(record.object("state"), problems))
+            : Optional.empty();
     record.close();
     List<ClientConfig.Coordinator> coordinators =
         fields.oneOrMore("api").stream().map(api -> coordinator(api, problems)).toList();
     Path identity = fields.path("identity");
     TlsFiles tls = tls(fields);
     fields.close();
-    return new ClientConfig(ring, requester, recordFile, pin, coordinators, identity, tls, base);
+    return new Requester(
+        new ClientConfig(ring, requester, recordFile, pin, coordinators, identity, tls, base),
+        state);
+  }
+
+  private static StateFile state(Fields fields, Problems problems) {
+    StateFile state =
+        new StateFile(
+            fields.path("file"), sha256("record.state.sha256", fields.text("sha256"), problems));
+    fields.close();
+    return state;
   }
 
   static ClientConfig.Coordinator coordinator(Fields api, Problems problems) {

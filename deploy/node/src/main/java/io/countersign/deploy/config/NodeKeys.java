@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.StateCache;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.deploy.tls.TlsIdentity;
@@ -87,7 +88,7 @@ public final class NodeKeys implements AutoCloseable {
   public static NodeKeys open(NodeConfig config, Clock clock) {
     Problems problems = new Problems();
     CompletableFuture<TlsKeys> tls = startReading(config.tls());
-    Ring ring = record(Sources.of(config), problems);
+    Ring ring = record(Sources.of(config), Optional.empty(), problems);
     if (ring != null) {
       ring.party(config.node()).ifPresent(party -> checkNode(config, ring, party, problems));
       checkShape(config, ring, problems);
@@ -101,9 +102,26 @@ public final class NodeKeys implements AutoCloseable {
    * @throws ConfigException listing every mismatch
    */
   public static NodeKeys open(Sources sources, Clock clock) {
+    return open(sources, Optional.empty(), clock);
+  }
+
+  /**
+   * Opens a requester's keys, and verifies only the records after its cached or pinned state.
+   *
+   * @throws ConfigException listing every mismatch
+   */
+  public static NodeKeys openCached(Path clientConf, Clock clock) {
+    NodeConfigReader.Requester requester = NodeConfigReader.readRequester(clientConf);
+    Sources sources = requester.config().sources();
+    StateCache cache =
+        new StateCache(clientConf, sources.recordFile(), sources.recordPin(), requester.state());
+    return open(sources, Optional.of(cache), clock);
+  }
+
+  private static NodeKeys open(Sources sources, Optional<StateCache> cache, Clock clock) {
     Problems problems = new Problems();
     CompletableFuture<TlsKeys> tls = startReading(sources.tls());
-    Ring ring = record(sources, problems);
+    Ring ring = record(sources, cache, problems);
     if (ring != null && ring.revokes(sources.party())) {
       problems.add(sources.party() + " is revoked: no node of the ring would answer it");
     }
@@ -207,10 +225,14 @@ public final class NodeKeys implements AutoCloseable {
     return new NodeKeys(ring, records, identity, agreement, tls);
   }
 
-  private static @Nullable Ring record(Sources sources, Problems problems) {
+  private static @Nullable Ring record(
+      Sources sources, Optional<StateCache> cache, Problems problems) {
     try {
       Ring ring =
-          Ring.pinned(TextFile.line(sources.recordFile(), Jws.MAX_CHARS), sources.recordPin());
+          cache.isPresent()
+              ? cache.get().load()
+              : Ring.pinned(
+                  TextFile.line(sources.recordFile(), Jws.MAX_CHARS), sources.recordPin());
       if (!ring.name().equals(sources.ring())) {
         problems.add(
             "the record is of ring " + ring.name() + ", the configuration says " + sources.ring());

@@ -195,7 +195,7 @@ final class KnownRing {
    */
   private static boolean askCoordinator(RingFolder folder)
       throws IOException, InterruptedException {
-    try (Session session = Session.open(folder)) {
+    try (Session session = Session.uncached(folder, Listener.SILENT)) {
       RecordSync.fetch(session);
       return true;
     } catch (ApiException | ConfigException unavailable) {

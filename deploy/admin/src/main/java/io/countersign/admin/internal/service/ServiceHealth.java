@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.service;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.doctor.Diagnosis;
@@ -34,7 +35,7 @@ public final class ServiceHealth {
     if (!ring.hasRequester()) {
       return List.of();
     }
-    try (Session session = Session.open(ring)) {
+    try (Session session = Session.uncached(ring, Listener.SILENT)) {
       return session.ring().inForce(Role.SERVICE).stream()
           .map(Ring.Party::name)
           .filter(ring.nodeNames()::contains)

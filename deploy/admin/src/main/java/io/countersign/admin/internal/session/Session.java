@@ -49,7 +49,15 @@ public final class Session implements AutoCloseable {
     return open(folder, Listener.SILENT);
   }
 
+  /** Opens a session that verifies only the records after the cached or pinned state. */
   public static Session open(RingFolder folder, Listener listener) {
+    Clock clock = Clock.systemUTC();
+    ClientConfig config = NodeConfigReader.readClient(folder.clientConfig());
+    return new Session(config, NodeKeys.openCached(folder.clientConfig(), clock), clock, listener);
+  }
+
+  /** Opens a session that verifies every stored record, for work that checks or passes them on. */
+  public static Session uncached(RingFolder folder, Listener listener) {
     Clock clock = Clock.systemUTC();
     ClientConfig config = NodeConfigReader.readClient(folder.clientConfig());
     return new Session(config, NodeKeys.open(config.sources(), clock), clock, listener);

@@ -52,7 +52,7 @@ final class TakeCommand implements Callable<Integer> {
     if (files == null) {
       return admin.run(options, RingUpdater::finishPromised);
     }
-    try (Session session = Session.open(options.existing(), Console::say)) {
+    try (Session session = Session.uncached(options.existing(), Console::say)) {
       RecordDelivery delivery = new RecordDelivery(session, options.existing());
       for (Path file : files) {
         delivery.accept(TextFile.line(file, Jws.MAX_CHARS));

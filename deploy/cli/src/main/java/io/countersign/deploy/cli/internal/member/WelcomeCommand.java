@@ -38,7 +38,7 @@ public final class WelcomeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     WelcomeFile file = JoinOptions.output(output, options.ring(), List.of(), options);
-    try (Session session = Session.open(options.existing(), Console::say)) {
+    try (Session session = Session.uncached(options.existing(), Console::say)) {
       // The coordinator may be unreachable just because it lacks this file.
       RecordSync.refresh(session);
       Map<String, Object> result =

@@ -1,0 +1,169 @@
+package io.countersign.deploy.config.internal;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingState;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.CodeSource;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+
+/**
+ * A requester's cache of the verified {@link RingState}, so that it verifies each record once.
+ *
+ * <p>The file lies beside {@code client.conf}, and counts only if none but that file's owner can
+ * write it: whoever can change it can also change the pin. Its first line names what it was made
+ * from, with checksums against accidents. On any mismatch, all records are verified again. Safe for
+ * concurrent use, also by several processes.
+ */
+public final class StateCache {
+  private final Path clientConf;
+  private final Path file;
+  private final RecordFiles records;
+  private final Octets genesis;
+  private final Optional<StateFile> pinned;
+
+  /**
+   * @param pinned the state to start from in place of record 0
+   */
+  public StateCache(Path clientConf, Path firstRecord, Octets genesis, Optional<StateFile> pinned) {
+    this.clientConf = clientConf;
+    this.file = clientConf.toAbsolutePath().resolveSibling("state.cache");
+    this.records = new RecordFiles(firstRecord);
+    this.genesis = genesis;
+    this.pinned = pinned;
+  }
+
+  /**
+   * Returns the ring at its last stored record, and updates the cache if it can.
+   *
+   * @throws EvidenceException if a record that has to be verified is not valid
+   */
+  public Ring load() throws IOException {
+    Optional<Ring> cached = read();
+    Ring ring = cached.isPresent() ? cached.get() : start();
+    if (records.apply(ring, next -> {}) > 0 || cached.isEmpty()) {
+      boolean unused = write(ring);
+    }
+    return ring;
+  }
+
+  private Ring start() throws IOException {
+    return pinned.isPresent()
+        ? pinned.get().read(genesis)
+        : Ring.pinned(TextFile.line(records.file(0), Jws.MAX_CHARS), genesis);
+  }
+
+  private Optional<Ring> read() {
+    try {
+      if (!Files.isRegularFile(file)
+          || !isTrusted(file)
+          || Files.size(file) > StateFile.MAX_OCTETS) {
+        return Optional.empty();
+      }
+      byte[] content = Files.readAllBytes(file);
+      int end = 0;
+      while (end < content.length && content[end] != '\n') {
+        end++;
+      }
+      String header = new String(content, 0, end, StandardCharsets.US_ASCII);
+      byte[] state = Arrays.copyOfRange(content, Math.min(end + 1, content.length), content.length);
+      return header.equals(header(Long.parseLong(header.split(" ", 2)[0]), state))
+          ? Optional.of(RingState.decodeTrusted(state))
+          : Optional.empty();
+    } catch (IOException | NumberFormatException | EvidenceException unusable) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns false if it cannot be written. It is not synced: the checksum finds a torn file. */
+  private boolean write(Ring ring) {
+    try {
+      Path temporary =
+          Files.createTempFile(
+              file.resolveSibling(""), "state.cache.", ".new", DurableFiles.PRIVATE_FILE);
+      try {
+        if (!isTrusted(temporary)) {
+          return false;
+        }
+        byte[] state = RingState.encode(ring);
+        try (OutputStream out = Files.newOutputStream(temporary)) {
+          out.write(header(ring.sequence(), state).getBytes(StandardCharsets.US_ASCII));
+          out.write('\n');
+          out.write(state);
+        }
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        return true;
+      } finally {
+        Files.deleteIfExists(temporary);
+      }
+    } catch (IOException unwritable) {
+      return false;
+    }
+  }
+
+  private boolean isTrusted(Path path) throws IOException {
+    return !Files.isSymbolicLink(path)
+        && Files.getOwner(path).equals(Files.getOwner(clientConf))
+        && PosixFilePermissions.toString(Files.getPosixFilePermissions(path)).matches("....-..-.");
+  }
+
+  private String header(long sequence, byte[] state) throws IOException {
+    return String.join(
+        " ",
+        Long.toString(sequence),
+        genesis.hex(),
+        pinned.isPresent() ? pinned.get().sha256().hex() : "-",
+        build(),
+        recordChecksum(0),
+        recordChecksum(sequence),
+        checksum(state));
+  }
+
+  private String recordChecksum(long sequence) throws IOException {
+    return checksum(records.text(sequence).orElse("").getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String checksum(byte[] bytes) {
+    CRC32 sum = new CRC32();
+    sum.update(bytes);
+    return Long.toHexString(sum.getValue());
+  }
+
+  /**
+   * Returns a checksum of the jar that verifies records, or the time of its class directory, since
+   * another build may have other rules. The software hash would take longer than the cache saves.
+   */
+  private static String build() throws IOException {
+    CodeSource source = Ring.class.getProtectionDomain().getCodeSource();
+    if (source == null
+        || source.getLocation() == null
+        || !source.getLocation().getProtocol().equals("file")) {
+      throw new IOException("the software was not loaded from a file");
+    }
+    try {
+      Path jar = Path.of(source.getLocation().toURI());
+      if (Files.isDirectory(jar)) {
+        return Long.toString(Files.getLastModifiedTime(jar).toMillis());
+      }
+      try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(jar), new CRC32())) {
+        in.transferTo(OutputStream.nullOutputStream());
+        return Long.toHexString(in.getChecksum().getValue());
+      }
+    } catch (URISyntaxException | IllegalArgumentException e) {
+      throw new IOException("the software's location is not a path", e);
+    }
+  }
+}
