@@ -13,7 +13,8 @@ for mode in parallel serial; do
   says 0 'asked for by operator' cs verify $mode $mode.sig --evidence $mode.evidence --ring "$pin"
   [ "$(grep -c 'signed by .*, approved there by .*, ' said)" -eq 2 ] || fail "want two devices with two approvers each: $(cat said)"
 done
-must cs audit evidence "$(sed -n 's/.*request \([0-9a-f]\{64\}\).*/\1/p' said)" "$nodes/coordinator/journal/events.journal" \
+request=$(sed -n 's/.*request \([0-9a-f]\{64\}\).*/\1/p' said)
+must cs audit evidence "$request" "$nodes/coordinator/journal/events.journal" \
   --output again.evidence --home "$home"
 must cmp serial.evidence again.evidence
 offline=()
@@ -21,6 +22,17 @@ offline=()
 must "${offline[@]}" "$countersign" verify serial serial.sig --evidence serial.evidence --ring "$pin"
 must "${offline[@]}" "$countersign" combine later.bundle later --ring "$pin"
 verifies later
+
+# A fresh runner that pins a state writes short evidence, which only that state verifies.
+runner=runner/rings/local/client
+mkdir -p runner/rings/local
+cp -a "$home/rings/local/"{ring.jws,client} runner/rings/local/
+must rm $runner/state.cache
+must cs ring record --state $runner/ring.state --home "$home"
+echo "record.state { file = ring.state, sha256 = \"$(sha256sum <$runner/ring.state | cut -c1-64)\" }" >>$runner/client.conf
+must cs request download "$request" --evidence-from $runner/ring.state --output short.sig --home runner
+says 0 'asked for by operator' cs verify serial short.sig --evidence short.evidence --ring $runner/ring.state
+says 12 'starts from the state' cs verify serial short.sig --evidence short.evidence --ring "$pin"
 
 # A record is not trusted because it lies beside the evidence under the ring's name.
 says 1 '' cs verify parallel parallel.sig --evidence parallel.evidence

@@ -1,14 +1,13 @@
 package io.countersign.protocol.offline;
 
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.SigningModes;
+import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
@@ -66,7 +65,7 @@ public final class EvidenceCheck {
    * @throws EvidenceException {@code evidence:missing}, {@code jws}
    */
   public static Octets claimedRing(EvidenceFile file) {
-    return hash(file.records());
+    return TrustAnchor.claimed(file.records());
   }
 
   /**
@@ -85,6 +84,16 @@ public final class EvidenceCheck {
   public static EvidenceReport report(
       EvidenceFile file, Octets pin, Subject document, Optional<Octets> signature) {
     return ofSignature(file, ring(file.records(), pin)).run(document, signature);
+  }
+
+  /**
+   * Like {@link #report(EvidenceFile, Octets, Subject, Optional)}, but ignores the file's records.
+   *
+   * @param ring the trusted configuration at the time of signing
+   */
+  public static EvidenceReport reportUnder(
+      EvidenceFile file, Ring ring, Subject document, Optional<Octets> signature) {
+    return ofSignature(file, ring).run(document, signature);
   }
 
   /**
@@ -243,25 +252,7 @@ public final class EvidenceCheck {
   }
 
   private static Ring ring(List<String> records, Octets pin) {
-    Octets claimed = hash(records);
-    if (!claimed.equals(pin)) {
-      throw new EvidenceException(
-          "ring-record:pin", "the evidence is of ring " + claimed + ", wanted is " + pin);
-    }
-    Ring ring = Ring.pinned(first(records), pin);
-    records.stream().skip(1).forEach(record -> ring.take(ring.next(record)));
-    return ring;
-  }
-
-  private static Octets hash(List<String> records) {
-    return Jws.parse(first(records), RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256();
-  }
-
-  private static String first(List<String> records) {
-    if (records.isEmpty()) {
-      throw EvidenceFile.missing("the ring's record number 0");
-    }
-    return records.get(0);
+    return TrustAnchor.of(pin).verify(records);
   }
 
   private static String present(String text, String what) {

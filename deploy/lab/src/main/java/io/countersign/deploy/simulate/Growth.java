@@ -12,6 +12,7 @@ import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.coordinator.journal.JournalStore;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.config.internal.RecordFiles;
+import io.countersign.deploy.config.internal.StateCache;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
 import io.countersign.deploy.review.internal.History;
@@ -24,7 +25,9 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.RingState;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.log.LogOwner;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.offline.EvidenceCheck;
@@ -51,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 public final class Growth {
   private static final int SIGNATURES = 10;
   private static final int ROUNDS = 2;
+  private static final int STATE_AGE = 10;
   private static final int QUICK_ROUNDS = 20;
   private static final Duration START = Duration.ofSeconds(4);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -130,8 +134,12 @@ public final class Growth {
           files.apply(ring, next -> {});
           return ring;
         };
-    Ring ring = time("start a node or command: verify all records", true, ROUNDS, read);
+    Ring ring = time("start a node: verify all records", true, ROUNDS, read);
     heap("heap of the ring in every process", read);
+    files.keep(0, texts.get(0));
+    StateCache cache = new StateCache(files.file(0), files.file(0), pin, Optional.empty());
+    require(cache.load().hash().equals(ring.hash()), "the cached state is not the last one");
+    time("start a command: load the cached state", true, ROUNDS, cache::load);
     Configuration more = grown.withPerson(0);
     time(
         "check a change and describe it to approvers",
@@ -274,6 +282,21 @@ public final class Growth {
         true,
         ROUNDS,
         () -> EvidenceCheck.report(EvidenceFile.parse(file), ring.genesis()));
+    Ring state =
+        TrustAnchor.of(ring.genesis())
+            .verify(records.subList(0, Math.max(1, records.size() - STATE_AGE)));
+    List<String> later = TrustAnchor.shorten(records, state);
+    Ring pinned = RingState.decodeTrusted(RingState.encode(state));
+    require(
+        TrustAnchor.of(pinned).verify(later).hash().equals(ring.hash()),
+        "the short evidence ends at another record");
+    int octets = EvidenceFile.parse(file).withRecords(later).octets().length;
+    costs.add(
+        new Cost(
+            "size of it from a state " + STATE_AGE + " records old",
+            false,
+            octets / 1024.0,
+            "KiB"));
   }
 
   /** Sends a command to the coordinator, and runs the ring until it answers. */

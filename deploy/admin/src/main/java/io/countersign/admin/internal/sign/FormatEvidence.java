@@ -11,10 +11,10 @@ import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceLimits;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,21 +35,22 @@ record FormatEvidence(String sentence, EvidenceReport report) {
    * @param pin the trusted ring
    */
   static FormatEvidence check(
-      FormatVerifier verifier, Optional<Path> document, EvidenceFile evidence, Octets pin)
+      FormatVerifier verifier, Optional<Path> document, EvidenceFile evidence, TrustAnchor pin)
       throws IOException {
     WithEvidence format = supported(verifier.format());
+    Ring ring = EvidenceFiles.checked(() -> pin.verify(evidence.records()));
     VerificationException failure =
         new VerificationException(Kind.BAD_SIGNATURE, "it holds no signature");
     for (WithEvidence.SignedBytes one : format.signedBytes(verifier.signature())) {
       EvidenceReport report;
       try {
-        report = report(evidence, pin, one);
+        report = report(evidence, ring, one);
       } catch (VerificationException e) {
         // A signature by another key says least about this evidence.
         failure = failure.kind() == Kind.BAD_SIGNATURE || e.kind() != Kind.WRONG_KEY ? e : failure;
         continue;
       }
-      String sentence = verifier.verify(document, key(evidence, pin, report), Map.of());
+      String sentence = verifier.verify(document, key(ring, report), Map.of());
       if (!format.covers(one, document, verifier.signature())) {
         throw new AdminException(Reason.INTEGRITY, "the evidence is for another document");
       }
@@ -70,7 +71,7 @@ record FormatEvidence(String sentence, EvidenceReport report) {
   }
 
   private static EvidenceReport report(
-      EvidenceFile evidence, Octets pin, WithEvidence.SignedBytes one) throws IOException {
+      EvidenceFile evidence, Ring ring, WithEvidence.SignedBytes one) throws IOException {
     Document input =
         Document.read(
             new ByteArrayInputStream(one.input().toByteArray()),
@@ -78,15 +79,13 @@ record FormatEvidence(String sentence, EvidenceReport report) {
     return EvidenceFiles.checked(
         () ->
             EvidenceLimits.require(
-                evidence,
-                EvidenceCheck.report(
-                    evidence, pin, EvidenceFiles.subject(input), Optional.of(one.signature())),
+                ring,
+                EvidenceCheck.reportUnder(
+                    evidence, ring, EvidenceFiles.subject(input), Optional.of(one.signature())),
                 input.content()));
   }
 
-  private static RSAPublicKey key(EvidenceFile evidence, Octets pin, EvidenceReport report) {
-    Ring ring = Ring.pinned(evidence.records().get(0), pin);
-    evidence.records().stream().skip(1).forEach(record -> ring.take(ring.next(record)));
+  private static RSAPublicKey key(Ring ring, EvidenceReport report) {
     return ring.key(report.findings().request().key()).orElseThrow().publicKey();
   }
 }

@@ -10,6 +10,7 @@ import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.Document;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -49,8 +50,10 @@ public record SignatureDownload(Session session, String id, RequestView first) {
    * Waits for the signature, verifies it and writes it.
    *
    * @param source the document that the request must be for
+   * @param state the state from which the evidence starts, in place of record 0
    */
-  public Reply run(Optional<DocumentSource> source, SignatureOutput target, Duration wait)
+  public Reply run(
+      Optional<DocumentSource> source, SignatureOutput target, Optional<Ring> state, Duration wait)
       throws IOException, InterruptedException {
     Subject subject = subject(source, first);
     Answer answer = session.follow(first, wait);
@@ -61,9 +64,10 @@ public record SignatureDownload(Session session, String id, RequestView first) {
         throw new AdminException(
             Reason.INTEGRITY, "the coordinator shows another name than the request has");
       }
+      Octets evidence = state.map(verified::from).orElse(verified.file());
       target.signature().write(reply.signature());
       if (target.evidence().isPresent()) {
-        target.evidence().get().writePrivately(verified.file());
+        target.evidence().get().writePrivately(evidence);
       }
     }
     return reply;

@@ -13,6 +13,8 @@ import io.countersign.client.FormatException;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceLimits;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -41,10 +43,10 @@ public final class Verification {
   /** Read only once, because the file may be a pipe. */
   private @Nullable RSAPublicKey givenKey;
 
-  /** The source of the hash of the trusted ring's first record. Only evidence needs it. */
+  /** The source of the trust anchor. Only evidence needs it. */
   @FunctionalInterface
   public interface TrustedRing {
-    Octets pin() throws IOException;
+    TrustAnchor pin() throws IOException;
   }
 
   /**
@@ -155,7 +157,7 @@ public final class Verification {
       throws IOException {
     try {
       if (proven) {
-        Octets pin = ring.pin();
+        TrustAnchor pin = ring.pin();
         FormatEvidence found =
             FormatEvidence.check(verifier, document, EvidenceFiles.read(evidence), pin);
         return new Result(found.sentence(), Optional.of(found.report()));
@@ -171,18 +173,19 @@ public final class Verification {
   }
 
   private Result withEvidence() throws IOException {
-    Octets pin = ring.pin();
+    TrustAnchor pin = ring.pin();
     Document read = EvidenceFiles.document(file);
     Subject document = EvidenceFiles.subject(read);
     try {
       Octets signature = SignatureInput.read(signatureFile, length -> length % 128 == 0);
       EvidenceFile given = EvidenceFiles.read(evidence);
+      Ring then = EvidenceFiles.checked(() -> pin.verify(given.records()));
       EvidenceReport found =
           EvidenceFiles.checked(
               () ->
                   EvidenceLimits.require(
-                      given,
-                      EvidenceCheck.report(given, pin, document, Optional.of(signature)),
+                      then,
+                      EvidenceCheck.reportUnder(given, then, document, Optional.of(signature)),
                       read.content()));
       return new Result(
           "good " + found.findings().request().alg() + " signature", Optional.of(found));

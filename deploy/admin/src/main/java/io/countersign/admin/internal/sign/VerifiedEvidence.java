@@ -7,11 +7,14 @@ import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Reply;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Findings;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
 
 /**
  * The evidence of a signed request, fetched from the coordinator and checked against the pinned
@@ -40,6 +43,13 @@ record VerifiedEvidence(Octets file, Findings findings) {
           Reason.INTEGRITY, "the coordinator's evidence is for another signature or request");
     }
     return new VerifiedEvidence(Octets.of(bytes), found);
+  }
+
+  /** Returns the file without the records that a verifier's state replaces. */
+  Octets from(Ring state) {
+    EvidenceFile whole = EvidenceFile.parse(file.toByteArray());
+    List<String> later = EvidenceFiles.checked(() -> TrustAnchor.shorten(whole.records(), state));
+    return Octets.of(whole.withRecords(later).octets());
   }
 
   /** Fetches, checks and writes the evidence, if the target asks for it. */

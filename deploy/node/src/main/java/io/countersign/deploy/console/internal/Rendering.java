@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.RequestKind;
+import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -146,8 +147,9 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       SigningRequest asked = report.findings().request();
       if (document.isPresent() || signature.isPresent()) {
         Subject subject = document.map(Rendering::subject).orElseGet(() -> subject(asked));
-        report = EvidenceCheck.report(file, pin, subject, signature);
-        EvidenceLimits.require(file, report, document.flatMap(one -> one.optionalBytes("content")));
+        Ring then = TrustAnchor.of(pin).verify(file.records());
+        report = EvidenceCheck.reportUnder(file, then, subject, signature);
+        EvidenceLimits.require(then, report, document.flatMap(one -> one.optionalBytes("content")));
       }
       return Reply.json(
           new Good(

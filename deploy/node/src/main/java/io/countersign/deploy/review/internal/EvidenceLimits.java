@@ -4,7 +4,6 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.policy.LimitRule;
-import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Optional;
@@ -16,17 +15,15 @@ public final class EvidenceLimits {
   /**
    * Applies the limits that need no clock. A document over 1 MiB is not kept, and so not checked.
    *
-   * @param found the result of verifying the file for this document
+   * @param ring the configuration at the time of signing
+   * @param found the result of verifying the evidence for this document
    * @param content the document, if it was kept
    * @return {@code found}
    * @throws io.countersign.protocol.evidence.EvidenceException {@code content:limit}
    */
-  public static EvidenceReport require(
-      EvidenceFile file, EvidenceReport found, Optional<Octets> content) {
+  public static EvidenceReport require(Ring ring, EvidenceReport found, Optional<Octets> content) {
     SigningRequest request = found.findings().request();
     if (RequestKind.of(request) != RequestKind.DOCUMENT && content.isPresent()) {
-      Ring ring = Ring.pinned(file.records().get(0), found.findings().genesis());
-      file.records().stream().skip(1).forEach(record -> ring.take(ring.next(record)));
       LimitRule.requireTimeless(
           ring, ring.key(request.key()).orElseThrow(), request.purpose(), content.get());
     }

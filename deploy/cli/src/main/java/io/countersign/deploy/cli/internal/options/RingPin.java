@@ -3,10 +3,13 @@ package io.countersign.deploy.cli.internal.options;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.internal.StateFile;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.RingState;
+import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +19,8 @@ import java.util.regex.Pattern;
 
 /**
  * Resolves {@code --ring} to the trust anchor of an offline command: the SHA-256 of configuration
- * record 0. The option may give that hash, the name of a local ring, or a file with the record.
+ * record 0. The option may give that hash, the name of a local ring, or a file with the record or
+ * with a later state.
  */
 public final class RingPin {
   private static final Pattern HASH = Pattern.compile("[0-9a-fA-F]{64}");
@@ -24,17 +28,18 @@ public final class RingPin {
   private RingPin() {}
 
   /**
-   * Returns the trusted hash.
+   * Returns the trust anchor.
    *
    * @throws CommandFailure if the option has none of the three forms
    */
-  public static Octets of(RingOptions options) throws IOException {
+  public static TrustAnchor of(RingOptions options) throws IOException {
     String word = options.ringWord();
     if (HASH.matcher(word).matches()) {
-      return Octets.ofHex(word.toLowerCase(Locale.ROOT));
+      return TrustAnchor.of(Octets.ofHex(word.toLowerCase(Locale.ROOT)));
     }
     if (Name.isValid(word) && options.folder().hasRequester()) {
-      return NodeConfigReader.readClient(options.folder().clientConfig()).recordPin();
+      return TrustAnchor.of(
+          NodeConfigReader.readClient(options.folder().clientConfig()).recordPin());
     }
     Path file = Path.of(word);
     // A file that came with the evidence must not be taken because it has the ring's name.
@@ -48,7 +53,11 @@ public final class RingPin {
               + "'"
               + (Name.isValid(word) ? ", which has no requester on this machine" : ""));
     }
+    byte[] content = StateFile.bytes(file);
+    if (content.length > 0 && content[0] == '{') {
+      return TrustAnchor.of(RingState.decodeTrusted(content));
+    }
     String text = TextFile.line(file, Jws.MAX_CHARS);
-    return Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256();
+    return TrustAnchor.of(Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256());
   }
 }

@@ -11,10 +11,10 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.deploy.review.internal.EvidenceView;
+import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -74,10 +74,10 @@ public final class CombineCommand implements Callable<Integer> {
     boolean trusted =
         spec.commandLine().getParseResult().hasMatchedOption("--ring")
             || System.getenv("COUNTERSIGN_RING") != null;
-    Octets pin =
+    TrustAnchor pin =
         trusted
             ? RingPin.of(options)
-            : EvidenceFiles.checked(() -> EvidenceCheck.claimedRing(given));
+            : EvidenceFiles.checked(() -> TrustAnchor.of(EvidenceCheck.claimedRing(given)));
     OutputFile target =
         OutputFile.of(
                 output.isEmpty() ? source.defaultOutput() : output,
@@ -88,8 +88,11 @@ public final class CombineCommand implements Callable<Integer> {
     EvidenceReport found =
         EvidenceFiles.checked(
             () ->
-                EvidenceCheck.report(
-                    given, pin, EvidenceFiles.subject(document), Optional.empty()));
+                EvidenceCheck.reportUnder(
+                    given,
+                    pin.verify(given.records()),
+                    EvidenceFiles.subject(document),
+                    Optional.empty()));
     target.write(found.findings().signature().octets());
     EvidenceText.lines(found).forEach(Console::say);
     if (!trusted) {

@@ -13,6 +13,9 @@ import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.internal.StateFile;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,6 +66,13 @@ public final class DownloadCommand implements Callable<Integer> {
       description = "Also write NAME.evidence, which names who requested, approved and signed.")
   private boolean evidence;
 
+  @Option(
+      names = "--evidence-from",
+      paramLabel = "STATE",
+      description =
+          "Like --evidence, but short: for a verifier who has this file of 'ring record --state'.")
+  private Optional<Path> stateFile = Optional.empty();
+
   @Option(names = "--force", description = "Replace existing files that have different content.")
   private boolean force;
 
@@ -77,11 +87,15 @@ public final class DownloadCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Optional<DocumentSource> source = document.map(DocumentSource::new);
+    Optional<Ring> state =
+        stateFile.isPresent()
+            ? Optional.of(RingState.decodeTrusted(StateFile.bytes(stateFile.get())))
+            : Optional.empty();
     try (Session session = Session.open(options.existing(), Console::say)) {
       SignatureDownload download = SignatureDownload.of(session, request);
       RequestView first = download.first();
       SignatureOutput target = target(source, first);
-      Reply outcome = download.run(source, target, wait);
+      Reply outcome = download.run(source, target, state, wait);
       return Outcomes.report(
           outcome, PendingRequests.printable(first.name()), "signature", target, options.json());
     }
@@ -100,7 +114,11 @@ public final class DownloadCommand implements Callable<Integer> {
     Path input =
         source.map(DocumentSource::path).orElse(Path.of(PendingRequests.printable(view.name())));
     SignatureOutput target =
-        SignatureOutput.of(name, evidence, force, CommandInputs.of(options, input));
+        SignatureOutput.of(
+            name,
+            evidence || stateFile.isPresent(),
+            force,
+            CommandInputs.of(options, input, stateFile.orElse(input)));
     target.signature().apartFromJson(options.json());
     return target;
   }
