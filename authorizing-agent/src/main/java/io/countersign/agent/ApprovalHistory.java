@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
   private final int most;
   private final Clock clock;
-  private final Map<String, Map<Octets, LoggedApproval>> agents = new HashMap<>();
-  private final Map<String, Map<Octets, CountedApproval>> counted = new HashMap<>();
+  private final Map<String, ExpiringMap<Octets, LoggedApproval>> agents = new HashMap<>();
+  private final Map<String, ExpiringMap<Octets, CountedApproval>> counted = new HashMap<>();
   private final LatestRecords notices = new LatestRecords(NodeNotices::topic);
   private HeadWitness heads = HeadWitness.NONE;
 
@@ -61,12 +61,12 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
   public synchronized Optional<Stream<LogRecord>> records(Instant now) {
     Stream<LogRecord> approvals =
         agents.values().stream()
-            .flatMap(cached -> cached.values().stream())
+            .flatMap(cached -> cached.asMap().values().stream())
             .filter(known -> known.approval().expires() >= now.getEpochSecond())
             .map(LoggedApproval::record);
     Stream<LogRecord> recent =
         counted.values().stream()
-            .flatMap(uses -> uses.values().stream())
+            .flatMap(uses -> uses.asMap().values().stream())
             .filter(known -> known.use().countsAt(now))
             .map(CountedApproval::record);
     Stream<LogRecord> all = Stream.concat(recent, approvals).distinct();
@@ -83,29 +83,25 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
    */
   private void keep(ApprovalEntry entry, LogRecord record) {
     entry.use().ifPresent(use -> count(entry, new CountedApproval(use, record)));
-    Map<Octets, LoggedApproval> cached =
-        agents.computeIfAbsent(entry.agent(), name -> new LinkedHashMap<>());
+    ExpiringMap<Octets, LoggedApproval> cached = approvalsOf(entry.agent());
     cached.put(entry.request(), new LoggedApproval(entry.cached(), record));
-    if (cached.size() > most) {
-      cached.values().removeIf(this::isExpired);
-    }
-    if (cached.size() > most) {
-      var oldest = cached.keySet().iterator();
-      oldest.next();
-      oldest.remove();
-    }
+    cached.trim(most, clock.instant().getEpochSecond());
   }
 
   private void count(ApprovalEntry entry, CountedApproval latest) {
-    Map<Octets, CountedApproval> uses =
-        counted.computeIfAbsent(entry.agent(), name -> new LinkedHashMap<>());
-    Instant then = Instant.ofEpochSecond(latest.use().issued());
-    uses.values().removeIf(known -> !known.use().countsAt(then));
+    ExpiringMap<Octets, CountedApproval> uses = usesOf(entry.agent());
+    uses.removeExpired(latest.use().issued());
     uses.put(entry.request(), latest);
   }
 
-  private boolean isExpired(LoggedApproval known) {
-    return known.approval().expires() < clock.instant().getEpochSecond();
+  private ExpiringMap<Octets, LoggedApproval> approvalsOf(String agent) {
+    return agents.computeIfAbsent(
+        agent, name -> new ExpiringMap<>(known -> known.approval().expires()));
+  }
+
+  private ExpiringMap<Octets, CountedApproval> usesOf(String agent) {
+    return counted.computeIfAbsent(
+        agent, name -> new ExpiringMap<>(known -> known.use().lastSecond()));
   }
 
   /**
@@ -114,16 +110,17 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
    */
   synchronized AgentMemory memoryOf(Ring ring, Ring.Agent agent) {
     Map<Octets, CachedApproval> good = new LinkedHashMap<>();
-    agents
-        .getOrDefault(agent.name(), Map.of())
+    long now = clock.instant().getEpochSecond();
+    approvalsOf(agent.name())
+        .asMap()
         .forEach(
             (request, known) -> {
-              if (!isExpired(known) && matches(ring, agent, known.approval())) {
+              if (known.approval().expires() >= now && matches(ring, agent, known.approval())) {
                 good.put(request, known.approval());
               }
             });
     Map<Octets, HourlyCount.Use> uses = new HashMap<>();
-    counted.getOrDefault(agent.name(), Map.of()).forEach((id, known) -> uses.put(id, known.use()));
+    usesOf(agent.name()).asMap().forEach((id, known) -> uses.put(id, known.use()));
     return AgentMemory.of(good).withCounted(new HourlyCount(uses));
   }
 

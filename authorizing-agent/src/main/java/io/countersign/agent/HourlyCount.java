@@ -25,7 +25,12 @@ record HourlyCount(Map<Octets, Use> uses) {
   record Use(Map<String, Integer> documents, long issued) {
     /** Also true if it lies in the future, so that setting the clock back frees nothing. */
     boolean countsAt(Instant now) {
-      return now.getEpochSecond() < issued + HOUR_SECONDS;
+      return now.getEpochSecond() <= lastSecond();
+    }
+
+    /** Returns the last epoch second in which it counts. */
+    long lastSecond() {
+      return issued + HOUR_SECONDS - 1;
     }
   }
 
