@@ -7,6 +7,7 @@ import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -182,6 +183,15 @@ public final class EmbeddedDirectory implements RequestDirectory {
   public List<String> ended() {
     List<String> all = allEnded();
     return all.subList(Math.max(0, all.size() - Replies.LISTED_MAX), all.size());
+  }
+
+  @Override
+  public boolean mayChangeRing(String persistenceId) {
+    try {
+      return request(persistenceId).map(SigningRule::isRingRecord).orElse(true);
+    } catch (IOException e) {
+      return true; // Loading the request reports the damage.
+    }
   }
 
   private List<String> allEnded() {

@@ -32,6 +32,14 @@ public interface RequestDirectory {
    */
   default void oneMoreEnded() {}
 
+  /**
+   * Returns false only if a request is known not to be for a configuration record. Resharing need
+   * not wait until such a request is loaded. May block.
+   */
+  default boolean mayChangeRing(String persistenceId) {
+    return true;
+  }
+
   /** Returns why the journal accepts only admin requests, or empty if it has room. */
   default Optional<String> whyFull() {
     return Optional.empty();

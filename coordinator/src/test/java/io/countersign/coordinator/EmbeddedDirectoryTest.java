@@ -130,6 +130,26 @@ class EmbeddedDirectoryTest {
     }
   }
 
+  @Test
+  void tellsDocumentsFromChangesOfTheRing(@TempDir Path folder) throws IOException {
+    SignedRequest document = request();
+    SignedRequest change = RING.adminRequest(DOCUMENT, Instant.now());
+    try (FakeNet net = new FakeNet(RING);
+        TestCoordinator coordinator = TestCoordinator.start(RING, net, folder)) {
+      net.agents.forEachName(net::kill);
+      coordinator.submit(document, DOCUMENT);
+      assertThat(coordinator.submit(change, DOCUMENT))
+          .isInstanceOf(CoordinatorCommand.Accepted.class);
+    }
+    try (JournalFile journal = JournalFile.open(folder, Clock.systemUTC())) {
+      RequestDirectory directory = new EmbeddedDirectory(journal, Clock.systemUTC());
+
+      assertThat(directory.mayChangeRing(RequestDirectory.PREFIX + document.id().hex())).isFalse();
+      assertThat(directory.mayChangeRing(RequestDirectory.PREFIX + change.id().hex())).isTrue();
+      assertThat(directory.mayChangeRing(RequestDirectory.PREFIX + "unknown")).isTrue();
+    }
+  }
+
   private static void assertEvidence(Path folder, Octets id) throws IOException {
     MemoryRecords records = MemoryRecords.from(RING.text());
     try (DirectoryStream<Path> archives = Files.newDirectoryStream(folder, "archive-*")) {

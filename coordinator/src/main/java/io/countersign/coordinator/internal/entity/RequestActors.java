@@ -13,7 +13,9 @@ import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -34,6 +36,9 @@ public final class RequestActors<M> {
 
   /** Time to restart a request whose actor stopped unexpectedly. */
   private record Respawn(Octets id) implements Signal {}
+
+  /** These ended requests are not for configuration records. */
+  private record Documents(List<Octets> ids) implements Signal {}
 
   private static final String DISPATCHER = "countersign.coordinator.requests-dispatcher";
   private static final Duration RESPAWN = Duration.ofSeconds(1);
@@ -80,7 +85,25 @@ public final class RequestActors<M> {
   /** Resumes the requests in the journal, a few at a time. */
   public void recover(RequestDirectory directory) {
     index.toRecover(directory);
+    findDocuments(directory, index.unreadChanges());
     recoverNext();
+  }
+
+  /** Reads the disk on another thread. If that fails, no request is postponed. */
+  private void findDocuments(RequestDirectory directory, List<Octets> ended) {
+    if (ended.isEmpty()) {
+      return;
+    }
+    Predicate<Octets> isDocument =
+        id -> !directory.mayChangeRing(RequestDirectory.PREFIX + id.hex());
+    context.pipeToSelf(
+        CompletableFuture.supplyAsync(
+            () -> ended.stream().filter(isDocument).toList(),
+            context
+                .getSystem()
+                .dispatchers()
+                .lookup(DispatcherSelector.fromConfig(IdSearch.DISPATCHER))),
+        (ids, failure) -> wrap.apply(new Documents(failure == null ? ids : List.of())));
   }
 
   public Behavior<M> onSubmit(CoordinatorCommand.Submit message) {
@@ -167,6 +190,8 @@ public final class RequestActors<M> {
       waking.wakeNextBatch();
     } else if (signal instanceof Stopped stopped) {
       onStopped(stopped);
+    } else if (signal instanceof Documents documents) {
+      index.postpone(documents.ids());
     } else if (signal instanceof Respawn respawn) {
       child(respawn.id());
     } else {

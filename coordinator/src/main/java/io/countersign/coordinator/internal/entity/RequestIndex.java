@@ -54,6 +54,9 @@ public final class RequestIndex {
   /** Open requests that are not recovered yet, so their share of the quotas is unknown. */
   private final Set<Octets> unread = new HashSet<>();
 
+  /** Ended requests that are not read yet and may be for a configuration record, oldest first. */
+  private final Set<Octets> unreadChanges = new LinkedHashSet<>();
+
   /** True if the journal is queried for requests that are not in this index. */
   private final boolean asksJournal;
 
@@ -85,8 +88,19 @@ public final class RequestIndex {
     for (Octets id : ended) {
       if (known.add(id)) {
         toRemember.add(id);
+        unreadChanges.add(id);
       }
     }
+  }
+
+  /** Returns the ended requests for which {@link #isRecovered} waits. */
+  List<Octets> unreadChanges() {
+    return List.copyOf(unreadChanges);
+  }
+
+  /** Reads these ended requests last, because none is for a configuration record. */
+  void postpone(List<Octets> documents) {
+    documents.forEach(unreadChanges::remove);
   }
 
   public RequestDirectory directory() {
@@ -110,13 +124,27 @@ public final class RequestIndex {
     while (toRecover.isEmpty()
         ? recovering.isEmpty() && !toRemember.isEmpty()
         : recovering.size() < limits.recoveries()) {
-      Octets id = (toRecover.isEmpty() ? toRemember : toRecover).remove();
-      if (!running.containsKey(id)) {
+      Octets id = toRecover.isEmpty() ? nextEnded() : toRecover.remove();
+      RequestView readEarly = endedViews.remove(id);
+      if (readEarly != null) {
+        endedViews.put(id, readEarly); // It must not be forgotten before older requests.
+      }
+      if (readEarly != null || running.containsKey(id)) {
+        unreadChanges.remove(id);
+      } else {
         recovering.add(id);
         next.add(id);
       }
     }
     return next;
+  }
+
+  /** A change that goes ahead of its turn also keeps its place in the queue. */
+  private Octets nextEnded() {
+    return unreadChanges.stream()
+        .findFirst()
+        .filter(change -> !change.equals(toRemember.peek()))
+        .orElseGet(toRemember::remove);
   }
 
   /**
@@ -126,7 +154,7 @@ public final class RequestIndex {
    */
   Optional<ActorRef<RequestCommand>> nothing(Octets id) {
     recovering.remove(id);
-    unread.remove(id);
+    setRead(id);
     if (admitted.contains(id) || isInJournal(id)) {
       return Optional.empty();
     }
@@ -189,9 +217,11 @@ public final class RequestIndex {
     return !unread.isEmpty();
   }
 
-  /** Returns true once the open and the recently ended requests of the journal have been read. */
+  /**
+   * Returns true once the journal's open requests and recent changes of the ring have been read.
+   */
   public boolean isRecovered() {
-    return !isReading() && recovering.isEmpty() && toRemember.isEmpty();
+    return !isReading() && unreadChanges.isEmpty();
   }
 
   Collection<Octets> openIds() {
@@ -217,7 +247,7 @@ public final class RequestIndex {
    */
   List<ActorRef<RequestCommand>> seen(Octets id, RequestView view, long bytes) {
     known.add(id);
-    unread.remove(id);
+    setRead(id);
     boolean recovered = recovering.remove(id);
     admitted.remove(id);
     if (!view.over()) {
@@ -283,7 +313,7 @@ public final class RequestIndex {
       endedRunning.remove(id);
     }
     recovering.remove(id);
-    unread.remove(id);
+    setRead(id);
     if (current && admitted.remove(id)) {
       // It was never stored or acknowledged, so its client will send it again.
       setClosed(id);
@@ -335,6 +365,11 @@ public final class RequestIndex {
         .limit(max)
         .sorted(NEWEST)
         .toList();
+  }
+
+  private void setRead(Octets id) {
+    unread.remove(id);
+    unreadChanges.remove(id);
   }
 
   private void setClosed(Octets id) {

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -115,6 +116,47 @@ class RequestIndexTest {
     assertThat(index.nextToRecover()).containsExactly(id(2));
     assertThat(index.isKnown(id(3))).isTrue();
     assertThat(index.isKnown(Octets.ofHex("ff".repeat(32)))).isFalse();
+  }
+
+  @Test
+  void resharingWaitsForEndedChangesButNotForEndedDocuments() {
+    List<Octets> all = IntStream.range(0, 1_000).mapToObj(RequestIndexTest::id).toList();
+    List<Octets> changes = List.of(id(500), id(999));
+    index.toRecover(
+        new RequestDirectory() {
+          @Override
+          public List<String> open() {
+            return List.of();
+          }
+
+          @Override
+          public List<String> ended() {
+            return all.stream().map(id -> PREFIX + id.hex()).toList();
+          }
+        });
+    RequestBench bench = RequestBench.releasing();
+    bench.answerAll();
+    bench.compute();
+    RequestView ended = bench.view();
+    index.postpone(all.stream().filter(id -> !changes.contains(id)).toList());
+
+    List<Octets> awaited = new ArrayList<>();
+    for (int i = 0; i < all.size(); i++) {
+      Octets next = index.nextToRecover().get(0);
+      if (!index.isRecovered()) {
+        awaited.add(next);
+      }
+      index.seen(next, accepted(ended, all.indexOf(next)), 0);
+    }
+
+    assertThat(awaited).isEqualTo(changes);
+    assertThat(index.nextToRecover()).as("each is read once").isEmpty();
+    index.seen(id(1_000), accepted(ended, 1_000), 0);
+    assertThat(index.all())
+        .extracting(RequestView::accepted)
+        .as("the oldest is forgotten first")
+        .hasSameSizeAs(all)
+        .doesNotContain(0L);
   }
 
   @Test
