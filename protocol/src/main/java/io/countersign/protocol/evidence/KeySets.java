@@ -99,7 +99,8 @@ final class KeySets {
     List<RingRecord.KeyEntry> entries = next.keys();
     if (entries.equals(before.record.keys())) {
       sets.keys.putAll(before.keys);
-      return sets.checked(changed::contains);
+      agents.stream().filter(agent -> changed.contains(agent.name())).forEach(sets::checkRights);
+      return before.keys;
     }
     List<KeySet> known = List.copyOf(before.keys.values());
     boolean allStay = entries.size() >= known.size();

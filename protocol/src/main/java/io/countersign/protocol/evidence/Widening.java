@@ -126,6 +126,9 @@ final class Widening {
    * would pass to a later one with another hourly limit.
    */
   private boolean hasWiderRules(String machine) {
+    if (after.policy().machine(machine).isEmpty()) {
+      return false;
+    }
     if (before.policy().machine(machine).isEmpty()) {
       // Its first rules could let a requester without the right for the key obtain a consent.
       return rules(after, machine).stream()
@@ -209,7 +212,9 @@ final class Widening {
     for (KeyRecord.Device device : record.devices()) {
       int was = before.quorum(record, device.name());
       int is = after.quorum(record, device.name());
-      noteIf(is < was, "%s needs %d approvals instead of %d".formatted(device.name(), is, was));
+      if (is < was) {
+        reasons.add("%s needs %d approvals instead of %d".formatted(device.name(), is, was));
+      }
     }
   }
 
