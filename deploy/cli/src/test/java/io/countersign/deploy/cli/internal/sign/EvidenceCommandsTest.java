@@ -3,7 +3,9 @@ package io.countersign.deploy.cli.internal.sign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.cli.CountersignCommand;
+import io.countersign.protocol.evidence.RingState;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Release;
 import io.countersign.protocol.testing.TestEvidence;
@@ -87,6 +89,15 @@ class EvidenceCommandsTest {
     assertThat(verify(record.toString())).isEqualTo(0);
     assertThat(verify("0".repeat(64))).isEqualTo(6);
     assertThat(verify("nowhere")).isEqualTo(1);
+  }
+
+  @Test
+  void shortEvidenceVerifiesOnlyWithItsStateFile() throws IOException {
+    Path state = Files.write(folder.resolve("ring.state"), RingState.encode(RING.ring()));
+    List<String> later = TrustAnchor.shorten(EVIDENCE.records(), RING.ring());
+
+    assertThat(verify(EVIDENCE.withRecords(later))).isEqualTo(12);
+    assertThat(verify(state.toString())).isEqualTo(0);
   }
 
   @Test
