@@ -1,5 +1,6 @@
 package io.countersign.protocol.log;
 
+import io.countersign.protocol.internal.io.ChannelScope;
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -56,6 +57,7 @@ public final class FolderLock implements Closeable {
       channel.truncate(0);
       channel.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"), 0);
       locked = true;
+      ChannelScope.register(channel);
       return new FolderLock(channel);
     } finally {
       if (!locked) {

@@ -2,6 +2,7 @@ package io.countersign.deploy.guard;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.device.Beats;
+import io.countersign.protocol.internal.io.ChannelScope;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class BeatPort implements Beats {
    * error, because it may resolve later.
    */
   static void bind(DatagramChannel channel, Endpoint listen) throws IOException {
+    ChannelScope.register(channel);
     InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
     if (address.isUnresolved()) {
       throw new UnknownHostException("cannot resolve the host of " + listen);

@@ -26,6 +26,9 @@ public final class JavaCommand implements NodeCommand {
   /** In megabytes, for a coordinator, service or console, which serves many clients at once. */
   private static final int SERVER_HEAP = 256;
 
+  /** In megabytes, for all nodes of a trial ring together. */
+  private static final int SHARED_HEAP = 1024;
+
   /** System property with the path of the CDS archive, if any. Set by {@code bin/countersign}. */
   public static final String ARCHIVE_PROPERTY = "countersign.archive";
 
@@ -109,12 +112,16 @@ public final class JavaCommand implements NodeCommand {
             .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(out.toFile()));
+    limitNativeHeap(builder);
+    surroundings.prepare(node, builder);
+    return builder.start();
+  }
+
+  static void limitNativeHeap(ProcessBuilder builder) {
     // Each glibc malloc arena retains memory, and a node needs at most two. The trim threshold
     // returns memory freed by the JIT compilers to the system.
     builder.environment().put("MALLOC_ARENA_MAX", "2");
     builder.environment().put("MALLOC_TRIM_THRESHOLD_", "131072");
-    surroundings.prepare(node, builder);
-    return builder.start();
   }
 
   /**
@@ -237,6 +244,17 @@ public final class JavaCommand implements NodeCommand {
   static List<String> idle(int heapMegabytes, List<String> arguments) {
     List<String> command = self(heapMegabytes, arguments);
     command.addAll(1, Compilers.LEAST);
+    return command;
+  }
+
+  /** Like {@link #self}, for a supervisor that runs the nodes inside itself. */
+  static List<String> shared(Compilers compilers, List<String> arguments) {
+    List<String> command = java(SHARED_HEAP);
+    command.addAll(compilers.options(Role.COORDINATOR, inUse(ANY_ENGINE)));
+    command.addAll(collecting(SERVER_HEAP));
+    command.add("-XX:MetaspaceSize=128m"); // Loading classes would cause full collections.
+    command.add(MAIN);
+    command.addAll(arguments);
     return command;
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.local;
 
+import io.countersign.deploy.local.internal.SharedProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,18 +48,34 @@ public final class LocalRing {
    */
   public boolean startSupervisor(Path home, String ring, Compilers compilers)
       throws IOException, InterruptedException, SupervisionException {
-    return startSupervisor(
-        JavaCommand.idle(
-            SUPERVISOR_HEAP,
-            List.of(
-                "ring",
-                "supervise",
-                "--home",
-                home.toString(),
-                "--ring",
-                ring,
-                "--compilers",
-                compilers.name())));
+    return startSupervisor(JavaCommand.idle(SUPERVISOR_HEAP, supervise(home, ring, compilers)));
+  }
+
+  /**
+   * Like {@link #startSupervisor(Path, String, Compilers)}, but a trial ring's nodes run inside the
+   * supervisor.
+   */
+  public boolean startInOneProcess(Path home, String ring, Compilers compilers)
+      throws IOException, InterruptedException, SupervisionException {
+    Optional<String> refusal = SharedProcess.refusal(folder);
+    if (refusal.isPresent()) {
+      throw new SupervisionException(refusal.get());
+    }
+    List<String> arguments = new ArrayList<>(supervise(home, ring, compilers));
+    arguments.add("--one-process");
+    return startSupervisor(JavaCommand.shared(compilers, arguments));
+  }
+
+  private static List<String> supervise(Path home, String ring, Compilers compilers) {
+    return List.of(
+        "ring",
+        "supervise",
+        "--home",
+        home.toString(),
+        "--ring",
+        ring,
+        "--compilers",
+        compilers.name());
   }
 
   /** Starts the supervisor with the given command, which must take the {@link Supervision}. */
@@ -70,12 +87,13 @@ public final class LocalRing {
     PrivateFiles.folder(folder.run());
     List<String> command = new ArrayList<>(detached());
     command.addAll(supervise);
-    Process process =
+    ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.supervisorLog().toFile()))
-            .start();
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.supervisorLog().toFile()));
+    JavaCommand.limitNativeHeap(builder);
+    Process process = builder.start();
     return awaitSupervisor(process).pid() == process.pid();
   }
 
@@ -119,7 +137,7 @@ public final class LocalRing {
         folder.nodeNames().stream().map(name -> new NodeProcess(folder.node(name))).toList();
     Set<String> running = new HashSet<>();
     for (NodeProcess node : nodes) {
-      if (node.alive().isPresent()) {
+      if (node.ownProcess().isPresent()) {
         running.add(node.name());
       }
     }

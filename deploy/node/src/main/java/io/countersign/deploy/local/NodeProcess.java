@@ -2,6 +2,7 @@ package io.countersign.deploy.local;
 
 import io.countersign.deploy.local.internal.LastExit;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -27,9 +28,29 @@ public final class NodeProcess {
     return folder.name();
   }
 
-  /** Returns the process named in the pid file, if it is running. */
+  /**
+   * Returns the process named in the pid file, or the one that the node shares, if it is running.
+   */
   public Optional<ProcessHandle> alive() throws IOException {
+    Optional<ProcessHandle> own = ownProcess();
+    return own.isPresent() ? own : mark().process();
+  }
+
+  /** Returns true if the node runs in its supervisor's process, so no signal reaches it alone. */
+  public boolean sharesProcess() {
+    try {
+      return mark().process().isPresent();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  Optional<ProcessHandle> ownProcess() throws IOException {
     return ProcessId.read(pidFile()).flatMap(ProcessId::alive);
+  }
+
+  SharedMark mark() {
+    return new SharedMark(folder);
   }
 
   /** Returns the living process, also one that systemd or a person started without a pid file. */
@@ -88,12 +109,17 @@ public final class NodeProcess {
 
   /**
    * Sends SIGKILL to the node's processes, with or without a pid file, and waits for them to exit.
+   * A node that shares a process is stopped inside it.
    *
    * @return true if there was a process
    */
   public boolean kill() throws IOException {
+    if (sharesProcess()) {
+      mark().stop();
+      return true;
+    }
     Set<ProcessHandle> running = new HashSet<>(NodeSearch.running(folder.config()));
-    alive().ifPresent(running::add);
+    ownProcess().ifPresent(running::add);
     for (ProcessHandle process : running) {
       CompletableFuture<ProcessHandle> gone = process.onExit();
       process.destroyForcibly();

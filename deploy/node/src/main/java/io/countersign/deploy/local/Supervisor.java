@@ -1,7 +1,9 @@
 package io.countersign.deploy.local;
 
 import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.deploy.node.NodeExit;
+import io.countersign.deploy.node.internal.SharedNode;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
@@ -70,6 +72,7 @@ public final class Supervisor implements AutoCloseable {
     private final NodeProcess node;
     private final Duration gap;
     private Optional<ProcessHandle> process = Optional.empty();
+    private Optional<SharedNode> shared = Optional.empty();
     private Duration pause = FIRST_PAUSE;
     private long startedNanos;
     private long notBeforeNanos;
@@ -133,7 +136,10 @@ public final class Supervisor implements AutoCloseable {
     return ask(
         () ->
             nodes.values().stream()
-                .filter(watched -> watched.process.filter(ProcessHandle::isAlive).isPresent())
+                .filter(
+                    watched ->
+                        watched.shared.isPresent()
+                            || watched.process.filter(ProcessHandle::isAlive).isPresent())
                 .map(watched -> watched.node.name())
                 .toList());
   }
@@ -193,6 +199,12 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private void poll(Watched watched) throws IOException {
+    if (watched.shared.isPresent()) {
+      if (watched.node.mark().isStopRequested()) {
+        watched.shared.get().stop();
+      }
+      return;
+    }
     if (!Files.isDirectory(ring.node(watched.node.name()).path())) {
       return; // Starting it would create the directory again.
     }
@@ -204,9 +216,13 @@ public final class Supervisor implements AutoCloseable {
     if (runs || watched.node.givenUp() || System.nanoTime() < watched.notBeforeNanos) {
       return;
     }
-    Optional<ProcessHandle> left = watched.node.alive();
+    Optional<ProcessHandle> left = watched.node.ownProcess();
     if (left.isPresent()) {
       adopt(watched, left.get());
+    } else if (command instanceof SharedProcess host
+        && host.accepts(ring.node(watched.node.name()))
+        && watched.node.recover().isEmpty()) {
+      startInside(watched, host);
     } else if (System.nanoTime() >= nextStartNanos) {
       Optional<ProcessHandle> lost = watched.node.recover();
       if (lost.isPresent()) {
@@ -239,9 +255,32 @@ public final class Supervisor implements AutoCloseable {
             .thenAcceptAsync(ended -> onEnd(watched, Optional.of(ended.exitValue())), thread);
   }
 
+  private void startInside(Watched watched, SharedProcess host) throws IOException {
+    watched.node.mark().set();
+    SharedNode node = host.startInside(ring.node(watched.node.name()));
+    if (watched.node.held()) {
+      node.stop(); // A concurrent `node kill` may have missed the mark.
+    }
+    watched.shared = Optional.of(node);
+    watched.startedNanos = System.nanoTime();
+    events.accept(watched.node.name() + ": started in this process");
+    CompletableFuture<Void> unused =
+        node.onExit()
+            .thenAcceptAsync(
+                code ->
+                    onEnd(
+                        watched,
+                        watched.node.mark().isStopRequested()
+                            ? Optional.empty()
+                            : Optional.of(code)),
+                thread);
+  }
+
   private void onEnd(Watched watched, Optional<Integer> code) {
     watched.process = Optional.empty();
+    watched.shared = Optional.empty();
     try {
+      watched.node.mark().clear();
       watched.node.ended();
     } catch (IOException e) {
       events.accept(watched.node.name() + ": " + Causes.of(e));
@@ -302,6 +341,7 @@ public final class Supervisor implements AutoCloseable {
       }
     }
     running.forEach(ProcessHandle::destroy);
+    CompletableFuture<Void> inside = stopInside();
     CompletableFuture<Void> gone = allGone(running);
     try {
       gone.get(patience.toMillis(), TimeUnit.MILLISECONDS);
@@ -309,6 +349,7 @@ public final class Supervisor implements AutoCloseable {
       running.forEach(ProcessHandle::destroyForcibly);
       allGone(running).join();
     }
+    inside.join();
     for (Watched watched : nodes.values()) {
       try {
         watched.node.ended();
@@ -318,6 +359,16 @@ public final class Supervisor implements AutoCloseable {
     }
   }
 
+  /** Stops the nodes in this process. One that takes too long ends with the process. */
+  private CompletableFuture<Void> stopInside() {
+    List<SharedNode> inside =
+        nodes.values().stream().flatMap(watched -> watched.shared.stream()).toList();
+    inside.forEach(SharedNode::stop);
+    return CompletableFuture.allOf(
+            inside.stream().map(SharedNode::onExit).toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
   private static CompletableFuture<Void> allGone(List<ProcessHandle> processes) {
     return CompletableFuture.allOf(
         processes.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new));
@@ -325,7 +376,7 @@ public final class Supervisor implements AutoCloseable {
 
   private static Optional<ProcessHandle> aliveOf(Watched watched) {
     try {
-      return watched.node.alive();
+      return watched.node.ownProcess();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

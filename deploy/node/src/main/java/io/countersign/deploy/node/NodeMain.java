@@ -25,6 +25,7 @@ import io.countersign.deploy.link.LinkServer;
 import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.membership.internal.OwnEntry;
 import io.countersign.deploy.node.internal.ServiceRole;
+import io.countersign.deploy.node.internal.SharedNode;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsException;
@@ -38,6 +39,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -56,6 +58,7 @@ public final class NodeMain {
   private final Clock clock;
   private final NodeParts parts;
   private final OwnEntry own;
+  private final Optional<SharedNode> shared = SharedNode.current();
 
   /** The exit code. An actor system that stops without setting it has left its cluster. */
   private volatile NodeExit exit = NodeExit.REJOIN;
@@ -83,7 +86,7 @@ public final class NodeMain {
     FastPrimitives.install();
     try {
       NodeConfig config = NodeConfigReader.read(conf);
-      if (hasActors(config)) {
+      if (hasActors(config) && SharedNode.current().isEmpty()) {
         readAhead(AkkaClassLoader.of(config.role()));
       }
       try (NodeKeys keys = NodeKeys.open(config, clock)) {
@@ -148,6 +151,9 @@ public final class NodeMain {
       return ended(keys);
     }
     announceBuild(keys);
+    if (!hasActors(config)) {
+      shared.ifPresent(node -> node.started(Thread.currentThread()::interrupt));
+    }
     if (config.part() instanceof NodeConfig.HeartbeatPart part) {
       return runHeartbeatSource(part, keys);
     }
@@ -163,7 +169,9 @@ public final class NodeMain {
     ClusterSettings settings =
         new ClusterSettings(config.ring(), config.listen(), config.role(), seeds);
     try {
+      shared.ifPresent(SharedNode::awaitTurn);
       ActorSystem<Void> system = start(part, keys, settings);
+      shared.ifPresent(node -> node.started(system::terminate));
       system.getWhenTerminated().toCompletableFuture().join();
     } finally {
       part.ended();
@@ -292,7 +300,8 @@ public final class NodeMain {
         config.isBehindMessageServer()
             ? ConfigFactory.parseString("akka.actor.provider = local")
             : part.settings();
-    return own.withFallback(QuietStart.settings(config.role(), clock.instant()))
+    return own.withFallback(shared.map(SharedNode::settings).orElseGet(ConfigFactory::empty))
+        .withFallback(QuietStart.settings(config.role(), clock.instant()))
         .withFallback(settings.toConfig(config.bind().listen(), loader));
   }
 

@@ -97,7 +97,11 @@ public record RingHome(Path home, String ring, Listener listener) {
   /** Ends a supervised node, so that the supervisor starts it again. */
   public void restart(String name) throws IOException {
     NodeProcess process = new NodeProcess(node(name));
-    process.alive().ifPresent(ProcessHandle::destroy);
+    if (process.sharesProcess()) {
+      process.kill();
+    } else {
+      process.alive().ifPresent(ProcessHandle::destroy);
+    }
     process.release();
   }
 }

@@ -49,7 +49,9 @@ public record LocalNode(Ring.Party party, RingFolder.NodeFolder folder) {
   public void stop() throws IOException, InterruptedException {
     NodeProcess node = new NodeProcess(folder);
     Optional<ProcessHandle> process = node.find();
-    if (process.isPresent()) {
+    if (node.sharesProcess()) {
+      node.kill();
+    } else if (process.isPresent()) {
       process.get().destroy();
       try {
         process.get().onExit().get(STOP_SECONDS, TimeUnit.SECONDS);

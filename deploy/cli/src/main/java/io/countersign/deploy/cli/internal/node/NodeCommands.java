@@ -76,7 +76,7 @@ public final class NodeCommands {
       description = {
         "Kill a node of the local ring and keep it down.",
         "The node gets SIGKILL, which simulates a crash. 'countersign node start' brings it"
-            + " back."
+            + " back. After 'up --one-process', the node is stopped inside that process instead."
       },
       mixinStandardHelpOptions = true)
   int kill(

@@ -35,7 +35,13 @@ public final class DownCommand implements Callable<Integer> {
     if (options.json()) {
       Console.json(Map.of("ring", options.ring(), "stopped", stopped));
     } else {
-      Console.say("ring " + options.ring() + " is down (" + stopped + " processes ended)");
+      Console.say(
+          "ring "
+              + options.ring()
+              + " is down ("
+              + stopped
+              + (stopped == 1 ? " process" : " processes")
+              + " ended)");
     }
     sayWhatErases(options.existing());
     return ExitCode.DONE.code();

@@ -7,6 +7,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.Supervision;
+import io.countersign.deploy.local.internal.SharedProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * {@code countersign ring supervise}: restarts a local ring's nodes until this process is stopped.
@@ -30,17 +32,28 @@ final class RingSuperviseCommand implements Callable<Integer> {
 
   @Mixin private CompilerOptions compiling = new CompilerOptions();
 
+  @Option(
+      names = "--one-process",
+      description =
+          "Run all nodes in one process, which starts faster and needs less memory. Only for trial rings: that process holds every share.")
+  private boolean oneProcess;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     RingFolder ring = options.existing();
+    Optional<String> refusal = oneProcess ? SharedProcess.refusal(ring) : Optional.empty();
+    if (refusal.isPresent()) {
+      throw new CommandFailure(ExitCode.LOCAL, refusal.get());
+    }
     Duration starting =
         NODE_START
             .multipliedBy(ring.nodeNames().size())
             .dividedBy(Runtime.getRuntime().availableProcessors());
+    JavaCommand separate = new JavaCommand(false).with(compiling.compilers()).quietFor(starting);
     Optional<Supervision> supervision =
         Supervision.take(
             ring,
-            new JavaCommand(false).with(compiling.compilers()).quietFor(starting),
+            oneProcess ? new SharedProcess(separate, starting) : separate,
             line -> Console.say(Instant.now() + " " + line));
     if (supervision.isEmpty()) {
       throw new CommandFailure(

@@ -14,6 +14,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.unlock.LockText;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
+import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.evidence.Software;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -54,6 +55,7 @@ public final class StatusCommand implements PlainCommand {
       }
       Consumer<String> out = options.json() ? Console::say : Console::print;
       found.missingRecords().ifPresent(out);
+      SharedProcess.notice(folder).ifPresent(out);
       ErasingNotice.lines(session.ring(), folder).forEach(out);
       ExpiryNotice.print(session, folder);
     }

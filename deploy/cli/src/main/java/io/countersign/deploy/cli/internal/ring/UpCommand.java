@@ -22,6 +22,7 @@ import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.SupervisionException;
 import io.countersign.deploy.local.internal.ErasingNotice;
+import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.engine.FastPrimitives;
 import java.io.IOException;
 import java.time.Duration;
@@ -92,6 +93,12 @@ public final class UpCommand implements Callable<Integer> {
           "Add a crypto service with embedded storage and an example policy, unless there is one.")
   private boolean service;
 
+  @Option(
+      names = "--one-process",
+      description =
+          "Run all nodes in one process, which starts faster and needs less memory. Only for trial rings: that process holds every share.")
+  private boolean oneProcess;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     FastPrimitives.install();
@@ -127,6 +134,12 @@ public final class UpCommand implements Callable<Integer> {
       StatusView status = new RingStart(ring, Console::say).await(readiness::await, wait);
       stages.finish();
       Console.say("ring " + options.ring() + " is up");
+      Optional<String> shared = SharedProcess.notice(ring);
+      shared.ifPresent(Console::say);
+      if (oneProcess && !started && shared.isEmpty()) {
+        Console.say(
+            "--one-process applies only when the ring starts: run countersign down, then up again");
+      }
       List<String> elsewhere = others.missing(status);
       if (!elsewhere.isEmpty()) {
         Console.say(OtherMachines.advice(elsewhere));
@@ -193,7 +206,9 @@ public final class UpCommand implements Callable<Integer> {
 
   private boolean start(LocalRing local) throws IOException, InterruptedException {
     try {
-      return local.startSupervisor(options.home(), options.ring(), compiling.compilers());
+      return oneProcess
+          ? local.startInOneProcess(options.home(), options.ring(), compiling.compilers())
+          : local.startSupervisor(options.home(), options.ring(), compiling.compilers());
     } catch (SupervisionException e) {
       throw new CommandFailure(ExitCode.LOCAL, String.valueOf(e.getMessage()));
     }

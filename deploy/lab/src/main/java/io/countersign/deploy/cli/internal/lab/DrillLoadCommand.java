@@ -64,7 +64,7 @@ final class DrillLoadCommand implements Callable<Integer> {
           ExitCode.LOCAL,
           "--requests must be 1 to " + MOST_REQUESTS + " and --clients 1 to " + MOST_CLIENTS);
     }
-    RingFolder ring = options.existing();
+    RingFolder ring = SeparateProcesses.require(options.existing());
     try (Session session = Session.open(ring)) {
       String serving = session.api().status().coordinator();
       LoadReport found =

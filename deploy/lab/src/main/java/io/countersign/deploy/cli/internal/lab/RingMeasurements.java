@@ -82,7 +82,7 @@ record RingMeasurements(
           "the nodes share one process, so their costs cannot be told apart: run countersign down,"
               + " then up without --one-process");
     }
-    measure(folder, /* packaged= */ false);
+    measure(SeparateProcesses.require(folder), /* packaged= */ false);
   }
 
   private void measure(RingFolder folder, boolean packaged)
