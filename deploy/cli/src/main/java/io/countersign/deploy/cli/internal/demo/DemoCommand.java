@@ -14,6 +14,7 @@ import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.Supervisor;
+import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.engine.FastPrimitives;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,9 +35,9 @@ import picocli.CommandLine.Parameters;
     name = "demo",
     description = {
       "Sign a file with a temporary ring, to see how it works.",
-      "The demo starts a ring of separate processes, signs FILE in parallel and serial"
+      "The demo starts a ring, signs FILE in parallel and serial"
           + " mode, and signs again after killing devices. It leaves only FILE.sig and"
-          + " FILE.public.pem.",
+          + " FILE.public.pem. The devices that it kills are separate processes; the other nodes share one.",
       "Example: countersign demo README.md",
       "Example: countersign demo README.md --console",
       "Exit codes: 0 every step worked; 1 local error; 2 a step failed."
@@ -90,16 +91,24 @@ public final class DemoCommand implements Callable<Integer> {
     Supervisor supervisor =
         new Supervisor(
             ring,
-            new JavaCommand(true).with(Compilers.brief).quietFor(QuietStart.LONGEST),
+            new SharedProcess(
+                new JavaCommand(true).with(Compilers.brief).quietFor(QuietStart.LONGEST),
+                QuietStart.LONGEST),
             stages::detail);
     try (Session session = Session.open(ring)) {
-      stages.begin("== 2. " + ring.nodeNames().size() + " processes on loopback");
+      stages.begin("== 2. " + ring.nodeNames().size() + " nodes on loopback");
+      DemoSteps steps = new DemoSteps(session, ring, files, stages);
+      List<String> separate = console ? List.of() : steps.victims();
+      for (String device : separate) {
+        SharedProcess.exclude(ring.node(device));
+      }
+      Console.say("   " + DemoProcesses.sharing(separate));
       DemoProcesses.lines(session.ring()).forEach(line -> Console.say("   " + line));
       temporary.supervise(supervisor);
       supervisor.start();
       new Readiness(session.api(), stages::detail).await(List.of(), START);
       if (visit.isEmpty()) {
-        new DemoSteps(session, ring, files, stages).run();
+        steps.run();
         return;
       }
     }

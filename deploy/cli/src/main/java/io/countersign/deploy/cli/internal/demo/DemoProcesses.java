@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 public final class DemoProcesses {
   private DemoProcesses() {}
 
-  /** Returns one line per role. Each process appears exactly once. */
+  /** Returns one line per role. Each node appears exactly once. */
   public static List<String> lines(Ring ring) {
     boolean split = !ring.parties(Role.MESSAGE_SERVER).isEmpty();
     List<String> lines = new ArrayList<>();
@@ -28,6 +28,14 @@ public final class DemoProcesses {
     RingWarnings.unguarded(ring).ifPresent(lines::add);
     RingWarnings.unattended(ring).ifPresent(lines::add);
     return lines;
+  }
+
+  /** Says which nodes have a process of their own. */
+  static String sharing(List<String> separate) {
+    return (separate.isEmpty()
+            ? "all"
+            : "separate processes: " + String.join(", ", separate) + "; the others")
+        + " share this process, which suits only a trial";
   }
 
   private static void add(List<String> lines, Ring ring, Role role, String what) {

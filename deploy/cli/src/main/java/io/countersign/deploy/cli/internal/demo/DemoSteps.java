@@ -137,10 +137,18 @@ final class DemoSteps {
             RequestOutcomes.view(outcome.answer()).name()));
   }
 
+  /** Returns the devices that {@link #run} kills: one more than the key can spare. */
+  List<String> victims() {
+    return key.record().devices().stream()
+        .limit(key.n() - key.record().threshold() + 1L)
+        .map(device -> device.name())
+        .toList();
+  }
+
   /** Kills devices until {@code count} are dead. */
   private void killUpTo(int count) {
     while (killed.size() < count) {
-      kill(key.record().devices().get(killed.size()).name());
+      kill(victims().get(killed.size()));
     }
   }
 
