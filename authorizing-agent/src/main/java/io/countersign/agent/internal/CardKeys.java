@@ -1,5 +1,6 @@
 package io.countersign.agent.internal;
 
+import io.countersign.protocol.engine.RsaKeys;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -10,7 +11,9 @@ record CardKeys(KeyPair signature, KeyPair agreement) {
   /** Generates the keys in memory. */
   static CardKeys generate() {
     try {
-      return generate(KeyPairGenerator.getInstance("RSA"), KeyPairGenerator.getInstance("EC"));
+      return new CardKeys(
+          RsaKeys.generate(CardLocation.KEY_BITS),
+          agreementKey(KeyPairGenerator.getInstance("EC")));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java runtime cannot generate a card's keys", e);
     }
@@ -19,8 +22,12 @@ record CardKeys(KeyPair signature, KeyPair agreement) {
   static CardKeys generate(KeyPairGenerator rsa, KeyPairGenerator ec)
       throws GeneralSecurityException {
     rsa.initialize(CardLocation.KEY_BITS);
+    return new CardKeys(rsa.generateKeyPair(), agreementKey(ec));
+  }
+
+  private static KeyPair agreementKey(KeyPairGenerator ec) throws GeneralSecurityException {
     ec.initialize(new ECGenParameterSpec("secp256r1"));
-    return new CardKeys(rsa.generateKeyPair(), ec.generateKeyPair());
+    return ec.generateKeyPair();
   }
 
   @Override
