@@ -41,7 +41,7 @@ rehearse interlocking
 makes ring harbour
 makes leased arcade
 export COUNTERSIGN_RING=arcade
-expect 0 "$countersign" up --wait 300 2>>"$work/err"
+expect 0 "$countersign" up --one-process --wait 300 2>>"$work/err"
 echo "a deed" >"$work/deed"
 expect 0 "$countersign" sign "$work/deed" --key notary 2>>"$work/err"
 "$countersign" key public notary >"$work/notary.pem"

@@ -28,17 +28,3 @@ pgrep -f 'io\.countersign\.deploy' | grep -vxFf "$work/before" >"$work/alive" &&
 
 expect 1 "$countersign" demo "$work/no such file" >/dev/null 2>"$work/err"
 say "demo: signed both ways, refused with two devices left, left nothing behind"
-
-"$countersign" up --one-process --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 1 2>"$work/err" || fail "up --one-process: $(cat "$work/err")"
-grep -q 'ONE PROCESS' "$work/err" || fail "up must say that the nodes share a process"
-"$countersign" node kill amber
-"$countersign" status | has_line '^5 nodes run in ONE PROCESS' || fail "status must count the nodes that still share the process"
-"$countersign" node start amber
-"$countersign" up 2>"$work/err" || fail "amber did not come back: $(cat "$work/err")"
-"$countersign" sign "$log" >/dev/null || fail "a ring in one process must sign after a restart of a device"
-[ "$(leftovers | wc -l)" -eq 1 ] || fail "the ring must have one process, not: $(leftovers)"
-[ "$(count amber 'node amber is starting')" -eq 2 ] || fail "amber's log must show both starts"
-[ "$(count basalt 'node amber is starting')" -eq 0 ] || fail "each node must have its own log"
-"$countersign" down
-[ -z "$(leftovers)" ] || fail "left behind: $(leftovers)"
-say "one process: a device stopped, started again and signed"

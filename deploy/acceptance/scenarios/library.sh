@@ -237,6 +237,11 @@ restart_nodes() {
   kill_nodes "$@"
   start_nodes "$@"
 }
+# own_process NODE...: under 'up --one-process', these still get a process, for steps that send it signals or read its memory.
+own_process() {
+  local node
+  for node; do mkdir -p "$nodes/$node/run" && touch "$nodes/$node/run/own-process"; done
+}
 # lose NODE: its process and its disk are gone.
 lose() {
   says 0 'held down' cs node kill "$1"

@@ -12,7 +12,9 @@ done
 # People decide at amber and at cobalt, where nobody will. Machines answer at basalt.
 sed -i.machines -E 's/\{ agent = ("[a-z]+"), card = .*\}/{ agent = \1, policy = ask }/' "$nodes"/agents-{amber,cobalt}/node.conf
 sed -i 's/journal = journal/journal = journal, tokens = on/' "$nodes/coordinator/node.conf"
-CREDENTIALS_DIRECTORY=$work/credentials must cs up --wait 600
+# From here until the machine is lost, all other nodes share a process.
+own_process coordinator
+CREDENTIALS_DIRECTORY=$work/credentials says 0 'ONE PROCESS' cs up --one-process --wait 600
 
 head -c 3000 /dev/urandom >charter.pdf
 id=$(ask sign charter.pdf)

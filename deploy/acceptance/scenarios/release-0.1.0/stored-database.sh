@@ -9,7 +9,7 @@ must pg_sql 'DROP SCHEMA public CASCADE; CREATE SCHEMA public'
 PGPASSWORD=$(cat "$db_password") must psql -q -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$pg_port" -U countersign -f "$files/database.sql" countersign
 sed -i "s|jdbc:postgresql://[^\"]*|$db_url|" "$nodes/coordinator/node.conf"
 cat "$db_password" >"$nodes/coordinator/keys/database.password"
-must cs up --wait 600
+must cs up --one-process --wait 600
 returns imported
 goes_on
 stop_ring

@@ -3,7 +3,7 @@
 # its signatures, its access token and its further key.
 open_ring embedded
 share_hashes >shares
-says 0 'erasing is ON.*running for 1 day' cs up --wait 600
+says 0 'erasing is ON.*running for 1 day' cs up --one-process --wait 600
 returns parallel
 returns further
 goes_on

@@ -8,7 +8,7 @@ cp team-main.pem "$public_key"
 cp {ada,bo,cy}.{card,pin} "$people"
 rm -rf "${people:?}"/{ada,bo,cy}
 cp team.connection "$people/ring.connection"
-must cs up --service --wait 600
+must cs up --one-process --service --wait 600
 
 # Ada has approved each of these, and bo has signed as one of two delegates.
 must at cy approve "$(cat waiting.id)" --for dee --yes
