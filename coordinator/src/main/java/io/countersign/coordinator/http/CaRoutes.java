@@ -13,6 +13,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.coordinator.internal.ca.CaDatabase;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CaStorage;
+import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.ca.CrlExchange;
 import io.countersign.coordinator.internal.ca.KeyChain;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -135,6 +136,12 @@ final class CaRoutes {
               crl.entry().request().hex(),
               crl.entry().der());
         });
+  }
+
+  /** Returns the certificates that a proposed CRL newly revokes. */
+  CompletionStage<HttpResponse> revoked(Ring.KeySet key, Octets content) {
+    return answer(
+        database -> new CrlContext.Revoked(CrlContext.of(database, key, content).certificates()));
   }
 
   private CompletionStage<HttpResponse> revocations(Ring.KeySet key) {

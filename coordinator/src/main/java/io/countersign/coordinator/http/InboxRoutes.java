@@ -121,6 +121,7 @@ final class InboxRoutes {
         pathEnd(() -> read(request, caller -> show(id, caller, Routes.waitOf(request, setup)))),
         path("content", () -> read(request, caller -> content(id, caller))),
         path("crl", () -> read(request, caller -> newestCrl(id, caller))),
+        path("revoked", () -> read(request, caller -> revoked(id, caller))),
         path("approval", () -> onPost(() -> readDecision(request, card, id, Approval.TYPE))),
         path("dissent", () -> onPost(() -> readDecision(request, card, id, Dissent.TYPE))));
   }
@@ -191,6 +192,15 @@ final class InboxRoutes {
   private CompletionStage<HttpResponse> newestCrl(String id, Caller caller) {
     return found(id, caller, Duration.ZERO)
         .thenCompose(found -> authority.crl(setup.ring().key(found.view().key()).orElseThrow()));
+  }
+
+  private CompletionStage<HttpResponse> revoked(String id, Caller caller) {
+    return found(id, caller, Duration.ZERO)
+        .thenCompose(
+            found ->
+                authority.revoked(
+                    setup.ring().key(found.view().key()).orElseThrow(),
+                    found.content().orElse(Octets.EMPTY)));
   }
 
   private CompletionStage<HttpResponse> readDecision(

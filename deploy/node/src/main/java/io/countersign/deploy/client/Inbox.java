@@ -7,6 +7,7 @@ import io.countersign.client.internal.Attachments;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.client.internal.CardCalls;
 import io.countersign.deploy.client.internal.CardConnection;
@@ -151,6 +152,13 @@ public final class Inbox {
   /** Returns the newest CRL of a request's key, if there is one. The caller must verify it. */
   public Optional<Octets> newestCrl(String id) throws InterruptedException {
     return find(PATH + "/" + id + "/crl").map(CrlAnswer::read);
+  }
+
+  /** Returns some certificates that a request's CRL newly revokes. The caller must verify them. */
+  public List<Octets> revokedCertificates(String id) throws InterruptedException {
+    return find(PATH + "/" + id + "/revoked")
+        .map(body -> read(body, CrlContext.Revoked.class).certificates())
+        .orElse(List.of());
   }
 
   /** Returns the text with this SHA-256 that a record names, if the coordinator has it. */

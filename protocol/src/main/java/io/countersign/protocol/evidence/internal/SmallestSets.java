@@ -215,18 +215,22 @@ public record SmallestSets(
    * Returns one line, such as {@code 2 people (ada, bo) could sign alone; no set of nodes could}.
    */
   public String text() {
+    return text("");
+  }
+
+  private String text(String lead) {
     if (mixed.isEmpty()) {
       return "nobody can sign: too few devices have their quorum";
     }
     List<String> sets = new ArrayList<>();
     if (!people.isEmpty()) {
-      sets.add(named(people, "person", "people"));
+      sets.add(named(lead, people, "person", "people"));
     }
     if (!nodes.isEmpty()) {
-      sets.add(named(nodes, "approvers' node", "approvers' nodes"));
+      sets.add(named(lead, nodes, "approvers' node", "approvers' nodes"));
     }
     if (!mixed.equals(people) && !mixed.equals(nodes)) {
-      sets.add(named(mixed, "holder", "people and nodes together"));
+      sets.add(named(lead, mixed, "holder", "people and nodes together"));
     }
     return String.join(" or ", sets)
         + " could sign alone"
@@ -234,12 +238,27 @@ public record SmallestSets(
         + (exact ? "" : "; smaller sets may exist, because the ring is too large to try all");
   }
 
-  private static String named(List<String> set, String one, String many) {
+  /** Like {@link #text()}, and says that other sets of the same size may do as well. */
+  public String textWithExamples() {
+    return text("for example ");
+  }
+
+  /** Returns true if both are exact and of the same sizes, and no holder could sign alone. */
+  public boolean isAsSmallAs(SmallestSets other) {
+    return exact
+        && other.exact
+        && !isOne()
+        && people.size() == other.people.size()
+        && nodes.size() == other.nodes.size()
+        && mixed.size() == other.mixed.size();
+  }
+
+  private static String named(String lead, List<String> set, String one, String many) {
     return "%d %s (%s%s)"
         .formatted(
             set.size(),
             set.size() == 1 ? one : many,
-            String.join(", ", set.subList(0, Math.min(set.size(), MOST_NAMES_SHOWN))),
+            lead + String.join(", ", set.subList(0, Math.min(set.size(), MOST_NAMES_SHOWN))),
             set.size() > MOST_NAMES_SHOWN ? ", ..." : "");
   }
 }

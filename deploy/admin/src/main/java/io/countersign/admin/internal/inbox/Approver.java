@@ -11,6 +11,7 @@ import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.delegation.Authority;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiException;
@@ -24,6 +25,7 @@ import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.rehearsal.Answer;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -282,9 +284,12 @@ public final class Approver implements AutoCloseable {
     return content;
   }
 
-  /** Fetches the newest CRL of a request's key, unverified. */
-  Optional<Octets> newestCrl(VerifiedRequest asked) throws InterruptedException {
-    return inbox().newestCrl(asked.signed().id().hex());
+  /** Fetches what explains a request for a CRL, unverified. */
+  CrlContext crlContext(VerifiedRequest asked) throws InterruptedException {
+    String id = asked.signed().id().hex();
+    return RequestKind.of(asked.signed().request()) == RequestKind.CRL
+        ? new CrlContext(inbox().newestCrl(id), inbox().revokedCertificates(id))
+        : CrlContext.NONE;
   }
 
   /** Explains why a request gets no decision. */

@@ -7,6 +7,7 @@ import io.countersign.admin.internal.file.InputFile;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.CrlReview;
+import io.countersign.deploy.review.internal.CsrComparison;
 import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
@@ -33,6 +34,9 @@ public final class DocumentCheck {
 
   /** The format in which the request signs the own copy, once that is checked. */
   private Optional<String> format = Optional.empty();
+
+  /** Present once the own copy is known to be the CSR of the requested certificate. */
+  private Optional<CsrComparison> csr = Optional.empty();
 
   /**
    * @param document the own copy, a directory of copies for a batch, or empty for none
@@ -103,6 +107,15 @@ public final class DocumentCheck {
     }
     Optional<Octets> content =
         verified.enclosesDocument() ? Optional.of(person.content(verified)) : Optional.empty();
+    if (RequestKind.of(asked) == RequestKind.X509 && content.isPresent()) {
+      csr = own.content().flatMap(copy -> CsrComparison.of(content.get(), copy));
+      if (csr.isEmpty()) {
+        throw new AdminException(
+            Reason.INTEGRITY,
+            document + " is not a CSR for the key of this certificate: nothing is signed");
+      }
+      return content;
+    }
     format = SigningInputs.formatOf(asked, content, file);
     if (format.isEmpty()) {
       throw new AdminException(
@@ -119,6 +132,9 @@ public final class DocumentCheck {
     Review review = ofDocument(person, asked, content);
     if (content.isEmpty()) {
       return review;
+    }
+    if (csr.isPresent()) {
+      return csr.get().addTo(review);
     }
     PolicyReview policies = PolicyReview.of(person.ring(), review, content.get());
     PolicyTexts texts = sha256 -> person.inbox().attachment(sha256);
@@ -147,7 +163,7 @@ public final class DocumentCheck {
           .noting(checked);
     }
     if (content.isPresent() && RequestKind.of(request) == RequestKind.CRL) {
-      return CrlReview.of(person.ring(), request, content.get(), person.newestCrl(asked), full);
+      return CrlReview.of(person.ring(), request, content.get(), person.crlContext(asked), full);
     }
     return content
         .map(bytes -> Review.of(person.ring(), request, bytes, full))
@@ -155,7 +171,7 @@ public final class DocumentCheck {
             () ->
                 Review.unseen(
                     isGiven()
-                        ? "too large to show; your copy has the digest above"
+                        ? "too large to show; your copy has the request's digest"
                         : "not seen: check your own copy with --document FILE"));
   }
 

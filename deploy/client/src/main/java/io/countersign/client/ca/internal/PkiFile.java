@@ -47,7 +47,11 @@ public enum PkiFile {
    * @throws IllegalArgumentException saying what the file holds instead
    */
   public List<byte[]> read(Path file) throws IOException {
-    byte[] bytes = TextFile.bytes(file, maxBytes);
+    return parse(file, TextFile.bytes(file, maxBytes));
+  }
+
+  /** Like {@link #read}, for a file's bytes, with any text in UTF-8. */
+  public List<byte[]> parse(Path file, byte[] bytes) {
     if (bytes.length > maxBytes) {
       throw new IllegalArgumentException(
           "%s is too large for a %s (limit: %d KiB)".formatted(file, noun, maxBytes >> 10));

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
 /** A JSON object that a page posted. An optional field may be absent or null. */
@@ -38,6 +40,19 @@ record Posted(JsonNode object) {
 
   Optional<Octets> optionalBytes(String name) {
     return part(name).map(present -> bytes(name));
+  }
+
+  /** Returns an optional array whose elements are in Base64, as the coordinator sends them. */
+  List<Octets> base64List(String name) {
+    List<Octets> all = new ArrayList<>();
+    try {
+      object
+          .path(name)
+          .forEach(one -> all.add(Octets.of(Base64.getDecoder().decode(one.asText()))));
+    } catch (IllegalArgumentException e) {
+      throw malformed(name, "an array of Base64 strings");
+    }
+    return all;
   }
 
   Optional<Long> count(String name) {

@@ -1,12 +1,13 @@
 package io.countersign.deploy.console.internal;
 
+import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.deploy.review.internal.Change;
-import io.countersign.deploy.review.internal.CrlReview;
+import io.countersign.deploy.review.internal.CsrComparison;
 import io.countersign.deploy.review.internal.EvidenceLimits;
 import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.deploy.review.internal.EvidenceView;
+import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.History;
-import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.web.internal.Reply;
@@ -17,7 +18,6 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
-import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -34,7 +34,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Describes documents, records and evidence to a signed-in page, with the code that the terminal
@@ -48,6 +47,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
 
   /**
    * @param attachments the hashes of texts that the page must fetch, and post with a second call
+   * @param copyMatches true if the posted copy is a CSR for the certificate's key
    */
   private record Sheet(
       String kind,
@@ -56,7 +56,9 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       List<Review.Item> items,
       boolean cut,
       List<String> warnings,
-      List<String> attachments) {}
+      List<String> attachments,
+      Headline headline,
+      boolean copyMatches) {}
 
   private record Listing(String ring, long current, List<History.Entry> records) {}
 
@@ -73,8 +75,18 @@ record Rendering(VerifiedRecords records, int maxBytes) {
   Reply review(WebRoute.Call call) throws IOException, InterruptedException {
     Ring ring = records.ring(call);
     Posted posted = Posted.of(call.body().read());
-    Review document = review(ring, posted);
-    PolicyReview policies = PolicyReview.of(ring, document, posted.bytes("content"));
+    SignedRequest signed = SignedRequest.verified(posted.text("request"), ring);
+    Optional<Octets> content = posted.optionalBytes("content");
+    Review alone =
+        content
+            .map(bytes -> review(ring, signed, bytes, posted))
+            .orElseGet(() -> Review.unseen("not seen"));
+    Optional<CsrComparison> csr =
+        posted
+            .optionalBytes("copy")
+            .flatMap(copy -> content.flatMap(bytes -> CsrComparison.of(bytes, copy)));
+    Review document = csr.map(one -> one.addTo(alone)).orElse(alone);
+    PolicyReview policies = PolicyReview.of(ring, document, content.orElse(Octets.EMPTY));
     Map<String, Octets> texts = new HashMap<>();
     for (String hash : policies.hashes()) {
       posted
@@ -91,25 +103,21 @@ record Rendering(VerifiedRecords records, int maxBytes) {
             shown.items(),
             shown.cut(),
             shown.warnings(),
-            policies.hashes()));
+            policies.hashes(),
+            Headline.of(signed.request(), shown),
+            csr.isPresent()));
   }
 
-  private static Review review(Ring ring, Posted posted) {
-    SignedRequest signed = SignedRequest.verified(posted.text("request"), ring);
-    SigningRequest request = signed.request();
-    Octets content = posted.bytes("content");
+  private static Review review(Ring ring, SignedRequest signed, Octets content, Posted posted) {
     signed.requireContent(content.toByteArray());
     boolean full = posted.flag("full");
-    if (Mandate.isMandate(request)) {
-      Mandate mandate = Mandate.of(signed, content);
-      return posted
-          .count("entry")
-          .map(slot -> entry(ring, mandate, slot, full))
-          .orElseGet(() -> MandateReview.of(ring, mandate, Set.of(), full));
+    Optional<Long> slot = posted.count("entry");
+    if (slot.isPresent() && Mandate.isMandate(signed.request())) {
+      return entry(ring, Mandate.of(signed, content), slot.get(), full);
     }
-    return RequestKind.of(request) == RequestKind.CRL
-        ? CrlReview.of(ring, request, content, posted.optionalBytes("previous"), full)
-        : Review.of(ring, request, content, full);
+    CrlContext crl =
+        new CrlContext(posted.optionalBytes("previous"), posted.base64List("certificates"));
+    return Review.ofAnyKind(ring, signed, content, crl, full);
   }
 
   private static Review entry(Ring ring, Mandate mandate, long slot, boolean full) {

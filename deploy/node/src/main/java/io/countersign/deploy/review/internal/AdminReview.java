@@ -52,6 +52,9 @@ final class AdminReview {
       page.note(
           "It carries bytes %s to %s of %s, and changes nothing yet."
               .formatted(early.from(), early.to(), early.length()));
+      page.headline(
+          Headline.RING_CHANGE,
+          "store part " + early.number() + " of a longer change, which has no effect yet");
       page.note("The last part shows the whole change, and needs approvals of its own.");
       return page.finish(
           "record", title + ", part " + early.number() + " of a longer change", List.of());
@@ -71,16 +74,20 @@ final class AdminReview {
               + " which devices sign no other. Expired cards count.");
     }
     String whole = part.isPresent() ? ", the last part of a longer change; all of it is shown" : "";
-    return page.finish("record", title + whole, changes(ring, after, page));
+    List<Change> changes = changes(ring, after, page);
+    page.headline(Headline.RING_CHANGE, ChangeSentence.of(changes));
+    return page.finish("record", title + whole, changes);
   }
 
   private static Review consent(Ring ring, SigningRequest request, byte[] bytes, Page page) {
     OwnerConsent consent = OwnerConsent.read(bytes, ring);
     consent.reasons().forEach(reason -> page.note("Needs your consent: " + reason));
+    List<Change> changes = changes(ring, consent.configuration(), page);
+    page.headline("Owners' consent", ChangeSentence.of(changes));
     return page.finish(
         "consent",
         "the consent of the owners of key " + request.key() + " to this change",
-        changes(ring, consent.configuration(), page));
+        changes);
   }
 
   private static Review revision(Ring ring, SigningRequest request, byte[] bytes, Page page) {
@@ -95,6 +102,7 @@ final class AdminReview {
     String change =
         "change purposes of key %s: %s (was %s)"
             .formatted(key.name(), purposes(next), purposes(key.record()));
+    page.headline(Headline.KEY_CHANGE, change);
     return page.finish(
         "key-revision",
         "version " + next.version() + " of the metadata of key " + key.name(),
@@ -105,12 +113,15 @@ final class AdminReview {
     return key.purposes() + (key.signsAnything() ? ", and any bytes unseen" : "");
   }
 
-  /** Returns the changes, and notes who could sign alone afterwards. */
+  /** Returns the changes, and notes each key for which they alter how few could sign. */
   private static List<Change> changes(Ring ring, Configuration after, Page page) {
     for (RingRecord.KeyEntry entry : after.record().keys()) {
       if (!entry.deleted()) {
         String key = entry.metadata().name();
-        page.note("Afterwards, for key " + key + ": " + SmallestSets.of(after, key).text());
+        SmallestSets next = SmallestSets.of(after, key);
+        if (!next.isAsSmallAs(SmallestSets.of(ring, key))) {
+          page.note("Afterwards, for key " + key + ": " + next.textWithExamples());
+        }
       }
     }
     for (Custody.Reshare order : after.policy().custody().reshares()) {
@@ -119,7 +130,8 @@ final class AdminReview {
             "Once key %s is reshared: %s"
                 .formatted(
                     order.key(),
-                    SmallestSets.of(CustodyEffects.projected(after, order), order.key()).text()));
+                    SmallestSets.of(CustodyEffects.projected(after, order), order.key())
+                        .textWithExamples()));
       }
     }
     return ConfigurationDiff.between(ring.configuration(), after).changes();

@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1Primitive;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.ASN1Set;
@@ -21,7 +23,9 @@ import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.RSAPublicKey;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.Extensions;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x509.TBSCertList;
@@ -38,7 +42,11 @@ final class Asn1Review {
 
   private final Page page;
 
-  private Asn1Review(Page page) {
+  /** True if the content has a signature already, so that signing it issues nothing. */
+  private final boolean signed;
+
+  private Asn1Review(Page page, boolean signed) {
+    this.signed = signed;
     this.page = page;
   }
 
@@ -47,12 +55,12 @@ final class Asn1Review {
     try {
       ASN1Primitive value = ASN1Primitive.fromByteArray(bytes);
       boolean signed = ContentKind.ofSigningInput(bytes).isEmpty();
-      title = new Asn1Review(page).show(kind, value, signed);
+      title = new Asn1Review(page, signed).show(kind, value);
       if (signed) {
         page.warn("it has a signature already; the ring would sign the whole file as a document");
       }
       if (page.isFull()) {
-        page.field("all of it in ASN.1", Asn1Text.of(value));
+        page.detail("all of it in ASN.1", Asn1Text.of(value));
       }
     } catch (IOException | RuntimeException | StackOverflowError e) {
       // Bouncy Castle reports a wrong structure with many unchecked types, and recurses.
@@ -63,7 +71,7 @@ final class Asn1Review {
   }
 
   /** Adds the fields and returns the title. */
-  private String show(ContentKind kind, ASN1Primitive whole, boolean signed) throws IOException {
+  private String show(ContentKind kind, ASN1Primitive whole) throws IOException {
     ASN1Encodable value = signed ? ASN1Sequence.getInstance(whole).getObjectAt(0) : whole;
     return switch (kind) {
       case X509 -> certificate(TBSCertificate.getInstance(value));
@@ -83,19 +91,26 @@ final class Asn1Review {
   }
 
   private String certificate(TBSCertificate certificate) throws IOException {
+    Predicate<ASN1ObjectIdentifier> names = Extension.subjectAlternativeName::equals;
     name("subject", certificate.getSubject());
-    name("issuer", certificate.getIssuer());
-    page.field("serial", hex(certificate.getSerialNumber()));
+    ExtensionFields.show(certificate.getExtensions(), names, page);
+    page.detail("serial", hex(certificate.getSerialNumber()));
     optional("valid from", certificate.getStartDate());
     optional("valid until", certificate.getEndDate());
+    name("issuer", certificate.getIssuer());
+    page.detail("signature algorithm", Asn1Text.of(certificate.getSignature()));
     publicKey(certificate.getSubjectPublicKeyInfo());
-    optional("signature algorithm", certificate.getSignature());
     optional("issuer unique id", certificate.getIssuerUniqueId());
     optional("subject unique id", certificate.getSubjectUniqueId());
-    ExtensionFields.show(certificate.getExtensions(), page);
+    ExtensionFields.show(certificate.getExtensions(), names.negate(), page);
     if (certificate.getVersionNumber() < 3) {
       page.warn("it has no extensions, so some software accepts it as a CA certificate");
     }
+    BasicConstraints constraints = BasicConstraints.fromExtensions(certificate.getExtensions());
+    List<String> holders = CertificateNames.of(certificate);
+    headline(
+        constraints != null && constraints.isCA() ? "CA certificate" : Headline.CERTIFICATE,
+        "issue for " + Headline.some(holders, holders.size()));
     return "an X.509 certificate, version " + certificate.getVersionNumber();
   }
 
@@ -116,6 +131,7 @@ final class Asn1Review {
                             ExtensionFields.inline(entry.getExtensions(), page)))
             .toList();
     page.list("revoked", revoked);
+    headline(Headline.CRL, "list " + Headline.count(revoked.size(), "certificate") + " as revoked");
     return "a certificate revocation list, entries: " + revoked.size();
   }
 
@@ -125,6 +141,9 @@ final class Asn1Review {
     if (request.getAttributes() != null) {
       attributes(request.getAttributes());
     }
+    headline(
+        "Certificate request",
+        "ask a CA to certify " + Headline.name(request.getSubject().toString()));
     return "a certificate signing request";
   }
 
@@ -132,9 +151,15 @@ final class Asn1Review {
     optional("responder", data.getResponderID());
     optional("produced", data.getProducedAt());
     ExtensionFields.show(data.getResponseExtensions(), page);
+    List<String> states = new ArrayList<>();
     List<String> answers = new ArrayList<>();
     for (ASN1Encodable element : data.getResponses()) {
       SingleResponse one = SingleResponse.getInstance(element);
+      states.add(
+          "serial "
+              + hex(one.getCertID().getSerialNumber())
+              + " as "
+              + STATUSES.get(one.getCertStatus().getTagNo()));
       answers.add(
           "serial %s is %s %s, from %s until %s, issuer key hash %s%s"
               .formatted(
@@ -147,6 +172,7 @@ final class Asn1Review {
                   ExtensionFields.inline(one.getSingleExtensions(), page)));
     }
     page.list("answer", answers);
+    headline("OCSP response", "report " + Headline.some(states, states.size()));
     return "an OCSP response";
   }
 
@@ -186,6 +212,12 @@ final class Asn1Review {
     }
   }
 
+  private void headline(String kind, String sentence) {
+    if (!signed) {
+      page.headline(kind, sentence);
+    }
+  }
+
   private void name(String label, X500Name name) {
     page.field(label, name);
     for (RDN part : name.getRDNs()) {
@@ -201,7 +233,7 @@ final class Asn1Review {
             ? "RSA " + RSAPublicKey.getInstance(key.parsePublicKey()).getModulus().bitLength()
             : Asn1Text.of(key.getAlgorithm());
     page.field("public key", type);
-    page.field("SHA-256", Octets.of(key.getEncoded()).sha256().hex());
+    page.detail("SHA-256", Octets.of(key.getEncoded()).sha256().hex());
   }
 
   private void optional(String label, @Nullable ASN1Encodable value) {

@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import io.countersign.client.ca.internal.Signatures;
+import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -11,15 +12,21 @@ import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
+import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.CRLNumber;
+import org.bouncycastle.asn1.x509.Certificate;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.Extensions;
 import org.bouncycastle.asn1.x509.TBSCertList;
+import org.bouncycastle.asn1.x509.TBSCertificate;
 
 /**
  * Reviews a CRL of any size by what it changes: the entries that it adds to the key's previous CRL,
@@ -30,16 +37,27 @@ public final class CrlReview {
 
   private final Page page;
   private int total;
-  private boolean cut;
+
+  /** The first name of each certificate that is known to be the issuer's, by serial number. */
+  private final Map<BigInteger, String> names = new HashMap<>();
 
   /** Counts the entries of one kind, and keeps the last few, or all for a full review. */
   private final class Listing {
     private final String label;
     private final Deque<String> lines = new ArrayDeque<>();
+    private final List<String> named = new ArrayList<>();
     private int count;
 
     Listing(String label) {
       this.label = label;
+    }
+
+    void add(TBSCertList.CRLEntry entry) {
+      String name = names.get(serial(entry));
+      if (name != null) {
+        named.add(name);
+      }
+      add((name == null ? "" : name + ", ") + text(entry));
     }
 
     void add(String line) {
@@ -50,10 +68,14 @@ public final class CrlReview {
       }
     }
 
+    String subjects() {
+      return named.isEmpty() ? Headline.count(count, "certificate") : Headline.some(named, count);
+    }
+
     void show() {
       lines.forEach(line -> page.field(label, line));
       if (count > lines.size()) {
-        cut = true;
+        page.markCut();
         page.field(label, "... and " + (count - lines.size()) + " more");
       }
     }
@@ -65,19 +87,19 @@ public final class CrlReview {
 
   /**
    * @param content the request's document, already checked against its digest
-   * @param previous the key's newest CRL as the coordinator sent it, unverified
+   * @param context as the coordinator sent it, unverified
    */
   public static Review of(
-      Ring ring, SigningRequest request, Octets content, Optional<Octets> previous, boolean full) {
+      Ring ring, SigningRequest request, Octets content, CrlContext context, boolean full) {
     return ring.key(request.key())
-        .flatMap(key -> of(key.publicKey(), content, previous, full))
+        .flatMap(key -> of(key.publicKey(), content, context, full))
         .orElseGet(() -> Review.of(ring, request, content, full));
   }
 
   /** Returns empty if the content is not a TBSCertList in DER. */
-  static Optional<Review> of(
-      RSAPublicKey key, Octets content, Optional<Octets> previous, boolean full) {
+  static Optional<Review> of(RSAPublicKey key, Octets content, CrlContext context, boolean full) {
     Page page = new Page(full);
+    Optional<Octets> previous = context.previous();
     try {
       Optional<TbsCrl> verified =
           previous
@@ -88,24 +110,34 @@ public final class CrlReview {
             "the coordinator's previous CRL is not signed by this key: tell your administrator");
       }
       CrlReview review = new CrlReview(page);
-      String title = review.show(TbsCrl.of(content), verified);
-      Review shown = page.finish(ContentKind.CRL.purpose(), title, List.of());
-      return Optional.of(
-          new Review(
-              shown.kind(),
-              title,
-              List.of(),
-              shown.body(),
-              shown.items(),
-              shown.cut() || review.cut,
-              shown.warnings()));
+      TbsCrl crl = TbsCrl.of(content);
+      context.certificates().stream()
+          .limit(CrlContext.MOST_CERTIFICATES)
+          .map(Octets::toByteArray)
+          .filter(der -> Signatures.isSignedBy(key, der))
+          .forEach(der -> review.learnName(der, crl.fields().getIssuer()));
+      String title = verified.isPresent() ? review.compare(crl, verified.get()) : review.list(crl);
+      return Optional.of(page.finish(ContentKind.CRL.purpose(), title, List.of()));
     } catch (RuntimeException | StackOverflowError e) {
       // Bouncy Castle reports a wrong structure with many unchecked types, and recurses.
       return Optional.empty();
     }
   }
 
-  private String show(TbsCrl crl, Optional<TbsCrl> previous) {
+  private void learnName(byte[] der, X500Name issuer) {
+    try {
+      TBSCertificate certificate = Certificate.getInstance(der).getTBSCertificate();
+      if (certificate.getIssuer().equals(issuer)) {
+        names.put(
+            certificate.getSerialNumber().getValue(), CertificateNames.of(certificate).get(0));
+      }
+    } catch (RuntimeException | StackOverflowError e) {
+      // Bouncy Castle reports a wrong structure with many unchecked types, and recurses.
+      page.warn("a certificate from the coordinator cannot be read, so its entry has no name");
+    }
+  }
+
+  private void header(TbsCrl crl) {
     TBSCertList fields = crl.fields();
     page.field("issuer", fields.getIssuer());
     SafeText.warnings("the issuer", fields.getIssuer().toString()).forEach(page::warn);
@@ -113,15 +145,19 @@ public final class CrlReview {
     page.field(
         "next update",
         fields.getNextUpdate() == null ? "none" : Asn1Text.of(fields.getNextUpdate()));
-    page.field("signature algorithm", Asn1Text.of(fields.getSignature()));
+    page.detail("signature algorithm", Asn1Text.of(fields.getSignature()));
     ExtensionFields.show(fields.getExtensions(), page);
-    if (previous.isPresent()) {
-      return compare(crl, previous.get());
-    }
+  }
+
+  private String list(TbsCrl crl) {
     page.note("There is no earlier CRL to compare with. The last entry comes first.");
     Listing revoked = new Listing("revoked");
-    crl.forEachEntry(entry -> revoked.add(text(entry)));
+    crl.forEachEntry(revoked::add);
     revoked.show();
+    header(crl);
+    page.headline(
+        Headline.CRL,
+        revoked.count == 0 ? "publish an empty list" : "revoke " + revoked.subjects());
     return "a certificate revocation list, entries: " + revoked.count;
   }
 
@@ -136,18 +172,21 @@ public final class CrlReview {
           total++;
           Octets before = earlier.remove(serial(entry));
           if (before == null) {
-            added.add(text(entry));
+            added.add(entry);
           } else if (!before.equals(encoded(entry))) {
-            changed.add(text(entry));
+            changed.add(entry);
           } else if (page.isFull()) {
-            kept.add(text(entry));
+            kept.add(entry);
           } else {
-            cut = true;
+            page.markCut();
           }
         });
     Listing dropped = new Listing("no longer revoked");
     earlier.keySet().forEach(serial -> dropped.add("serial 0x" + serial.toString(16)));
 
+    page.headline(Headline.CRL, sentence(added, changed, dropped));
+    added.show();
+    header(crl);
     BigInteger base = number(previous);
     page.field(
         "compared with",
@@ -168,9 +207,24 @@ public final class CrlReview {
           "it drops entries, which is right only for certificates that have expired or were on"
               + " hold");
     }
-    List.of(dropped, changed, added, kept).forEach(Listing::show);
+    List.of(dropped, changed, kept).forEach(Listing::show);
     return "a certificate revocation list, entries: %d (new: %d, changed: %d, dropped: %d)"
         .formatted(total, added.count, changed.count, dropped.count);
+  }
+
+  private static String sentence(Listing added, Listing changed, Listing dropped) {
+    StringJoiner sentence =
+        new StringJoiner("; ").setEmptyValue("renew the list, and revoke nothing new");
+    if (added.count > 0) {
+      sentence.add("revoke " + added.subjects());
+    }
+    if (changed.count > 0) {
+      sentence.add("change " + Headline.count(changed.count, "revocation"));
+    }
+    if (dropped.count > 0) {
+      sentence.add("drop " + Headline.count(dropped.count, "revocation"));
+    }
+    return sentence.toString();
   }
 
   private String text(TBSCertList.CRLEntry entry) {

@@ -7,7 +7,10 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bouncycastle.asn1.ASN1BitString;
@@ -39,14 +42,52 @@ final class ExtensionFields {
           "decipherOnly");
 
   /** The choices of a GeneralName, by tag. */
-  private static final List<String> NAME_KINDS =
+  static final List<String> NAME_KINDS =
       List.of("other", "email", "DNS", "X.400", "directory", "EDI", "URI", "IP", "registered id");
+
+  private static final Map<ASN1ObjectIdentifier, String> LABELS =
+      Map.of(
+          Extension.subjectAlternativeName,
+          "valid for",
+          Extension.basicConstraints,
+          "type",
+          Extension.extendedKeyUsage,
+          "used for",
+          Extension.keyUsage,
+          "key usage",
+          Extension.nameConstraints,
+          "name constraints",
+          Extension.certificatePolicies,
+          "policy",
+          Extension.cRLDistributionPoints,
+          "CRL at",
+          Extension.authorityInfoAccess,
+          "issuer's service",
+          Extension.cRLNumber,
+          "number",
+          Extension.reasonCode,
+          "reason");
+
+  private static final Set<ASN1ObjectIdentifier> HASHES =
+      Set.of(Extension.subjectKeyIdentifier, Extension.authorityKeyIdentifier);
 
   private ExtensionFields() {}
 
   static void show(@Nullable Extensions extensions, Page page) {
+    show(extensions, id -> true, page);
+  }
+
+  static void show(
+      @Nullable Extensions extensions, Predicate<ASN1ObjectIdentifier> chosen, Page page) {
     for (Extension extension : all(extensions)) {
-      page.list(label(extension), values(extension, page));
+      if (!chosen.test(extension.getExtnId())) {
+        continue;
+      }
+      if (HASHES.contains(extension.getExtnId())) {
+        values(extension, page).forEach(value -> page.detail(label(extension), value));
+      } else {
+        page.list(label(extension), values(extension, page));
+      }
     }
   }
 
@@ -64,7 +105,7 @@ final class ExtensionFields {
   }
 
   private static String label(Extension extension) {
-    String name = Asn1Text.name(extension.getExtnId());
+    String name = LABELS.getOrDefault(extension.getExtnId(), Asn1Text.name(extension.getExtnId()));
     return (name.equals(extension.getExtnId().getId()) ? "unknown extension " + name : name)
         + (extension.isCritical() ? " (critical)" : "");
   }
@@ -153,7 +194,7 @@ final class ExtensionFields {
         };
   }
 
-  private static String address(byte[] octets) {
+  static String address(byte[] octets) {
     try {
       return InetAddress.getByAddress(octets).getHostAddress();
     } catch (UnknownHostException hasAMask) {

@@ -23,7 +23,13 @@ final class LicenceReview {
     }
     page.field("product", statement.product());
     page.field("version", statement.version());
-    page.field("SHA-256", statement.sha256());
+    page.detail("SHA-256", statement.sha256());
+    String release = Headline.name(statement.product()) + " " + statement.version();
+    page.headline(
+        "Release",
+        statement instanceof Licence
+            ? "allow " + release + " to be installed"
+            : "declare " + release + " the latest version");
     if (statement instanceof Licence licence) {
       page.field("size", licence.size() + " bytes");
       page.field(

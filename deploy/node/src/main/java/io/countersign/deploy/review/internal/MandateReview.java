@@ -31,6 +31,11 @@ public final class MandateReview {
 
   private static Review grant(Grant grant) {
     Page page = new Page(true);
+    page.headline(
+        "Grant",
+        "let %s sign up to %s with key %s"
+            .formatted(
+                grant.requester(), Headline.count(grant.count(), "unseen document"), grant.key()));
     page.field("who", grant.requester());
     page.field("key", grant.key());
     page.field("may sign", String.join(", ", grant.purposes()));
@@ -82,6 +87,7 @@ public final class MandateReview {
     String title =
         "a batch of %d %s".formatted(entries.size(), entries.size() == 1 ? "document" : "documents")
             + (confirmed.isEmpty() ? "" : "; your copies match " + confirmed.size());
+    List<String> names = entries.stream().map(entry -> Headline.name(entry.name())).toList();
     return new Review(
         Batch.PURPOSE,
         title,
@@ -89,7 +95,8 @@ public final class MandateReview {
         List.copyOf(body),
         List.of(new Review.Item("text", "", String.join("\n", body))),
         cut,
-        List.copyOf(warnings));
+        List.copyOf(warnings),
+        Optional.of(new Headline("Batch", "sign " + Headline.some(names, names.size()))));
   }
 
   /** Only an entry's first row starts at the margin, so no name or content can imitate an entry. */

@@ -3,6 +3,7 @@ package io.countersign.deploy.review.internal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -23,6 +24,8 @@ final class Page {
   private final List<String> body = new ArrayList<>();
   private final List<Review.Item> items = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
+  private final List<Runnable> details = new ArrayList<>();
+  private Optional<Headline> headline = Optional.empty();
   private boolean cut;
 
   Page(boolean full) {
@@ -33,14 +36,31 @@ final class Page {
     return full;
   }
 
+  void headline(String kind, String sentence) {
+    headline = Optional.of(new Headline(kind, sentence));
+  }
+
+  void markCut() {
+    cut = true;
+  }
+
+  /** Adds a field that few decisions depend on. It goes after all others. */
+  void detail(String label, Object value) {
+    details.add(() -> field(label, value, true));
+  }
+
   void field(String label, Object value) {
+    field(label, value, false);
+  }
+
+  private void field(String label, Object value, boolean detail) {
     String text = label + ": " + value;
     cut |= !full && text.codePointCount(0, text.length()) > MOST_CHARS;
     int most = full ? Integer.MAX_VALUE : MOST_CHARS;
     if (full || body.size() < MOST_LINES) {
       items.add(
           new Review.Item(
-              "field", SafeText.line(label, most), SafeText.line(value.toString(), most)));
+              "field", SafeText.line(label, most), SafeText.line(value.toString(), most), detail));
     }
     fold(SafeText.line(text, most), "    ", MOST_LINES);
   }
@@ -89,8 +109,17 @@ final class Page {
   }
 
   Review finish(String kind, String title, List<Change> changes) {
+    details.forEach(Runnable::run);
+    details.clear();
     return new Review(
-        kind, title, changes, List.copyOf(body), List.copyOf(items), cut, List.copyOf(warnings));
+        kind,
+        title,
+        changes,
+        List.copyOf(body),
+        List.copyOf(items),
+        cut,
+        List.copyOf(warnings),
+        headline);
   }
 
   private void fold(String line, String indent, int most) {

@@ -114,7 +114,8 @@ public final class PolicyReview {
             .toList(),
         Stream.concat(review.items().stream(), items.stream()).toList(),
         review.cut(),
-        warnings);
+        warnings,
+        review.headline());
   }
 
   private static Optional<List<String>> verified(Map<String, Octets> texts, String hash) {

@@ -3,13 +3,19 @@ package io.countersign.deploy.review.internal;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.openpgp.KeyCertification;
+import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What a document says, worked out from its bytes alone. All text is safe to display.
@@ -22,6 +28,7 @@ import java.util.List;
  * @param body its fields or text
  * @param items the same, not folded, for a front end that lays them out itself
  * @param cut true if a full review shows more
+ * @param headline present if the content says more than its request does
  */
 public record Review(
     String kind,
@@ -30,15 +37,21 @@ public record Review(
     List<String> body,
     @JsonIgnore List<Item> items,
     boolean cut,
-    List<String> warnings) {
+    List<String> warnings,
+    @JsonIgnore Optional<Headline> headline) {
   /**
    * A part of the body.
    *
    * @param type {@code field}, {@code note} for a sentence about the document, or {@code text} for
    *     lines of it
    * @param label empty except for a field
+   * @param detail true for a hash or the like, which comes last and may be folded away
    */
-  public record Item(String type, String label, String text) {}
+  public record Item(String type, String label, String text, boolean detail) {
+    Item(String type, String label, String text) {
+      this(type, label, text, false);
+    }
+  }
 
   /** Begins every line that holds text of the document. None of the sheet's own lines does. */
   private static final String MARGIN = "  | ";
@@ -59,6 +72,18 @@ public record Review(
       case ADMIN -> AdminReview.of(ring, request, bytes, page);
       case DOCUMENT, TYPED, LICENCE, MANDATE, NONE -> ofBytes(ring, request, bytes, page);
     };
+  }
+
+  /** Like {@link #of}, and also lists a batch or grant, and compares a CRL with the last. */
+  public static Review ofAnyKind(
+      Ring ring, SignedRequest signed, Octets content, CrlContext crl, boolean full) {
+    SigningRequest request = signed.request();
+    if (Mandate.isMandate(request)) {
+      return MandateReview.of(ring, Mandate.of(signed, content), Set.of(), full);
+    }
+    return RequestKind.of(request) == RequestKind.CRL
+        ? CrlReview.of(ring, request, content, crl, full)
+        : of(ring, request, content, full);
   }
 
   /** Reviews content as the type that it parses as, whatever the request calls it. */
@@ -86,12 +111,25 @@ public record Review(
 
   /** Stands for a document that this machine cannot show. */
   public static Review unseen(String why) {
-    return new Review("unseen", why, List.of(), List.of(), List.of(), false, List.of());
+    return new Review(
+        "unseen", why, List.of(), List.of(), List.of(), false, List.of(), Optional.empty());
   }
 
   /** Returns a copy whose title ends with something that this machine has checked. */
   public Review noting(String fact) {
-    return new Review(kind, title + "; " + fact, changes, body, items, cut, warnings);
+    return new Review(kind, title + "; " + fact, changes, body, items, cut, warnings, headline);
+  }
+
+  Review warning(List<String> more) {
+    return new Review(
+        kind,
+        title,
+        changes,
+        body,
+        items,
+        cut,
+        Stream.concat(warnings.stream(), more.stream()).toList(),
+        headline);
   }
 
   /** Returns the review as lines of text, without the warnings. */

@@ -49,6 +49,11 @@ public final class SafeText {
             .formatted(line(text.substring(0, text.offsetByCodePoints(0, most))), length - most);
   }
 
+  /** Quotes free text, without the runs of spaces that could push a part of it onto a new row. */
+  public static String quoted(String text) {
+    return '"' + line(text).replace("\\", "\\\\").replace("\"", "\\\"").replaceAll(" +", " ") + '"';
+  }
+
   private static boolean isHidden(int point) {
     int type = Character.getType(point);
     return Name.isControl(point)

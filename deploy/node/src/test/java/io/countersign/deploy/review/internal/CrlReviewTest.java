@@ -2,6 +2,7 @@ package io.countersign.deploy.review.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -11,6 +12,7 @@ import java.security.SecureRandom;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.Date;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -72,7 +74,7 @@ class CrlReviewTest {
     return CrlReview.of(
             (RSAPublicKey) KEY.getPublic(),
             Octets.of(crl.getTBSCertList().getEncoded()),
-            previous,
+            new CrlContext(previous, List.of()),
             false)
         .orElseThrow();
   }

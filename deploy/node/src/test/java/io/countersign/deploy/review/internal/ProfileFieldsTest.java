@@ -49,16 +49,16 @@ class ProfileFieldsTest {
 
     assertThat(review.body())
         .containsExactly(
-            "extKeyUsage: clientAuth",
-            "extKeyUsage: smartcardLogon",
-            "extKeyUsage: OCSPSigning",
-            "extKeyUsage: unknown usage 1.2.3.40",
-            "certificatePolicies: 1.2.3",
-            "certificatePolicies: 1.2.4 (cps, \"https://a.example/cps\")",
-            "cRLDistributionPoints: \"http://a.example/crl\"",
-            "cRLDistributionPoints: \"http://b.example/crl\"",
-            "authorityInfoAccess: ocsp \"http://ocsp.example\"",
-            "authorityInfoAccess: caIssuers \"http://a.example/ca\"");
+            "used for: clientAuth",
+            "used for: smartcardLogon",
+            "used for: OCSPSigning",
+            "used for: unknown usage 1.2.3.40",
+            "policy: 1.2.3",
+            "policy: 1.2.4 (cps, \"https://a.example/cps\")",
+            "CRL at: \"http://a.example/crl\"",
+            "CRL at: \"http://b.example/crl\"",
+            "issuer's service: ocsp \"http://ocsp.example\"",
+            "issuer's service: caIssuers \"http://a.example/ca\"");
     assertThat(review.items())
         .extracting(item -> item.label() + ": " + item.text())
         .isEqualTo(review.body());
@@ -75,7 +75,7 @@ class ProfileFieldsTest {
             null,
             new GeneralNames(uri("a:signer"))));
 
-    assertThat(String.join("\n", review().body())).contains("extKeyUsage: ()", "a:crl", "a:signer");
+    assertThat(String.join("\n", review().body())).contains("used for: ()", "a:crl", "a:signer");
   }
 
   private void add(ASN1ObjectIdentifier id, ASN1Encodable... entries) throws IOException {

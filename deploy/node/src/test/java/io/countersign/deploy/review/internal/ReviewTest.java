@@ -154,12 +154,16 @@ class ReviewTest {
             "subject: CN=Issuing",
             "serial: 0xff",
             "valid until: 2030-01-02T03:04:05Z",
-            "basicConstraints (critical): CA, path length unlimited",
-            "keyUsage (critical): keyCertSign",
-            "subjectAltName: DNS \"example.org\"",
-            "subjectAltName: Windows logon (UPN) \"ada@example.org\"",
+            "type (critical): CA, path length unlimited",
+            "key usage (critical): keyCertSign",
+            "valid for: DNS \"example.org\"",
+            "valid for: Windows logon (UPN) \"ada@example.org\"",
             "unknown extension 1.2.3.4 (critical): \"a<U+000A>b\"",
-            "nameConstraints: 307f");
+            "name constraints: 307f");
+    assertThat(review.headline().map(Headline::text))
+        .contains("CA certificate: issue for example.org, ada@example.org, Issuing");
+    assertThat(review.items().get(1).label()).isEqualTo("valid for");
+    assertThat(review.items()).map(Review.Item::detail).isSorted().endsWith(true);
     assertThat(review.warnings()).hasSize(3).anyMatch(line -> line.contains("log on to Windows"));
   }
 
@@ -175,7 +179,7 @@ class ReviewTest {
     byte[] bytes = crl.generateTBSCertList().getEncoded();
 
     assertThat(shown(review(bytes, false)))
-        .contains("entries: 32", "reasonCode keyCompromise", "and 12 more", "--full")
+        .contains("entries: 32", "reason keyCompromise", "and 12 more", "--full")
         .doesNotContain("serial 0x20");
     assertThat(shown(review(bytes, true))).contains("serial 0x20");
   }

@@ -1,0 +1,108 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.coordinator.internal.ca.CrlContext;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.RequestKind;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A request's kind, and one sentence on what it does, derived from what its requester signed. The
+ * terminal, notifications and the console all lead with it. It is one line, and safe to display.
+ *
+ * @param kind such as {@code Ring change}; never the requester's text
+ * @param sentence such as {@code revoke yuri}
+ */
+public record Headline(String kind, String sentence) {
+  static final String RING_CHANGE = "Ring change";
+  static final String KEY_CHANGE = "Key change";
+  static final String CERTIFICATE = "Certificate";
+  static final String CRL = "Revocation list";
+
+  private static final int MOST_NAMES = 3;
+  private static final int LONGEST_NAME = 80;
+  private static final int LONGEST = 400;
+  private static final Pattern WORD = Pattern.compile("[\\w.*@+-]+");
+
+  public Headline {
+    sentence = SafeText.line(sentence, LONGEST);
+  }
+
+  /** Returns what the request says without its content. */
+  public static Headline of(SigningRequest request) {
+    String sign = "sign " + name(request.name());
+    String key = "key " + request.key();
+    return switch (RequestKind.of(request)) {
+      case DOCUMENT, CMS -> new Headline("Document", sign);
+      case X509 -> new Headline(CERTIFICATE, sign);
+      case CRL -> new Headline(CRL, sign);
+      case OCSP -> new Headline("OCSP response", sign);
+      case CSR -> new Headline("Certificate request", sign);
+      case JWS -> new Headline("JSON Web Signature", sign);
+      case TIMESTAMP -> new Headline("Time stamp", sign);
+      case LICENCE -> new Headline("Release", sign);
+      case ADMIN ->
+          new Headline(request.key().equals(RingRecord.SWA) ? RING_CHANGE : KEY_CHANGE, sign);
+      case BATCH -> new Headline("Batch", "sign a list of documents with " + key);
+      case GRANT ->
+          new Headline(
+              "Grant", "let " + request.requester() + " sign unseen documents with " + key);
+      case UNLOCK -> new Headline("Unlock", "open the shares of " + key);
+      case UNWRAP ->
+          new Headline(
+              "Unseal", "give " + request.requester() + " a secret that " + key + " protects");
+      case UNKNOWN -> new Headline("Unknown request", sign);
+    };
+  }
+
+  /** Returns the headline of a request whose content has been reviewed. */
+  public static Headline of(SigningRequest request, Review review) {
+    return review.headline().orElseGet(() -> of(request));
+  }
+
+  public static Headline of(Ring ring, SignedRequest signed, Optional<Octets> content) {
+    return of(ring, signed, content, CrlContext.NONE);
+  }
+
+  /** Reviews the content. Content that is malformed, or not the request's, is ignored. */
+  public static Headline of(
+      Ring ring, SignedRequest signed, Optional<Octets> content, CrlContext crl) {
+    SigningRequest request = signed.request();
+    if (content.isEmpty()) {
+      return of(request);
+    }
+    try {
+      signed.requireContent(content.get().toByteArray());
+      return of(request, Review.ofAnyKind(ring, signed, content.get(), crl, false));
+    } catch (EvidenceException unreadable) {
+      return of(request);
+    }
+  }
+
+  public String text() {
+    return kind + ": " + sentence;
+  }
+
+  /** Quotes a requester's text unless it is one word, so that it cannot pass for the sentence. */
+  static String name(String text) {
+    String cut = SafeText.line(text, LONGEST_NAME);
+    return WORD.matcher(cut).matches() ? cut : SafeText.quoted(cut);
+  }
+
+  /** Lists the first few names, and counts the rest of {@code total}. */
+  static String some(List<String> names, int total) {
+    int shown = Math.min(names.size(), MOST_NAMES);
+    return String.join(", ", names.subList(0, shown))
+        + (total > shown ? " and " + (total - shown) + " more" : "");
+  }
+
+  static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+}
