@@ -121,7 +121,7 @@ public final class OwnHand {
    */
   public SignedApproval approve(Octets id, String signedRequest, @Nullable Octets content) {
     Entitlement first = entitlements(id, signedRequest, content).get(0);
-    return first.check().sign(first.check().approvalOf(first.verified()), "", via, card());
+    return first.check().sign(first.check().approvalOf(first.verified()), "", via, "", card());
   }
 
   /**
@@ -155,11 +155,31 @@ public final class OwnHand {
       @Nullable Octets content,
       Map<String, List<String>> chains,
       Duration validFor) {
+    return approveAll(id, signedRequest, content, chains, validFor, "");
+  }
+
+  /**
+   * As the other overload, and signs a comment with each approval.
+   *
+   * @param comment one line of at most 256 characters; empty for none
+   */
+  public List<SignedApproval> approveAll(
+      Octets id,
+      String signedRequest,
+      @Nullable Octets content,
+      Map<String, List<String>> chains,
+      Duration validFor,
+      String comment) {
     List<SignedApproval> approvals = new ArrayList<>();
     for (Step step : steps(id, signedRequest, content, chains)) {
       RequestCheck check = step.at().check();
       approvals.add(
-          check.sign(check.approvalOf(step.at().verified(), validFor), step.after(), via, card()));
+          check.sign(
+              check.approvalOf(step.at().verified(), validFor),
+              step.after(),
+              via,
+              comment,
+              card()));
     }
     return approvals;
   }

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.ApprovalV2;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
@@ -224,15 +225,21 @@ final class RequestCheck {
 
   /** Signs an approval in the version that the ring's records call for. */
   SignedApproval sign(Approval approval, String after, ApproverCard card) {
-    return sign(approval, after, Via.NONE, card);
+    return sign(approval, after, Via.NONE, "", card);
   }
 
-  /** Signs an approval with the proof that others gave it. */
-  SignedApproval sign(Approval approval, String after, Via via, ApproverCard card) {
-    return !isVersion2()
-        ? SignedApproval.sign(approval, card.serial(), card::sign)
-        : SignedApproval.sign(
-            approval, ring.policy().kind(agent.name()), after, via, card.serial(), card::sign);
+  /** Signs an approval with the proof that others gave it, and a comment unless that is empty. */
+  SignedApproval sign(Approval approval, String after, Via via, String comment, ApproverCard card) {
+    if (!isVersion2()) {
+      check(
+          comment.isEmpty(),
+          "approval:version",
+          "a comment needs records of version 3, which the ring's first enrolled person brings: leave the comment out");
+      return SignedApproval.sign(approval, card.serial(), card::sign);
+    }
+    return ApprovalV2.of(approval, ring.policy().kind(agent.name()), after, via)
+        .withComment(comment)
+        .sign(card.serial(), card::sign);
   }
 
   /**

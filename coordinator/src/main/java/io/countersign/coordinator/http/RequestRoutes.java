@@ -156,6 +156,9 @@ final class RequestRoutes {
       SignedRequest signed, SubmitBody body, Duration waitFor) {
     return new ContentAdmission(asker, setup.ring())
         .refusal(signed, body.content())
+        .thenCombine(
+            new RemarkAdmission(asker, setup.ring()).refusal(signed, body.approvals()),
+            (content, remark) -> content.or(() -> remark))
         .thenCompose(
             why ->
                 why.isPresent()

@@ -12,6 +12,7 @@ import io.countersign.admin.internal.policy.MemberRights;
 import io.countersign.client.Outcome;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.internal.Remarks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -34,6 +35,7 @@ import java.util.Optional;
 public final class AdministratorClient {
   private final RingFolder folder;
   private final Listener listener;
+  private final String note;
 
   /** The state of a change when the wait is over. */
   public static final class Result {
@@ -77,9 +79,10 @@ public final class AdministratorClient {
     }
   }
 
-  private AdministratorClient(RingFolder folder, Listener listener) {
+  private AdministratorClient(RingFolder folder, Listener listener, String note) {
     this.folder = folder;
     this.listener = listener;
+    this.note = note;
   }
 
   /**
@@ -98,7 +101,16 @@ public final class AdministratorClient {
           directory
               + " has no requester: name a ring's directory, HOME/rings/NAME, on a requester's machine");
     }
-    return new AdministratorClient(folder, listener);
+    return new AdministratorClient(folder, listener, "");
+  }
+
+  /**
+   * Returns a client whose requests carry a reason, which is signed and shown to approvers.
+   *
+   * @throws IllegalArgumentException if it has over 256 characters, or a control character
+   */
+  public AdministratorClient withNote(String text) {
+    return new AdministratorClient(folder, listener, Remarks.typed("note", text));
   }
 
   /** Returns the requester's file for {@link io.countersign.client.CountersignClient#open}. */
@@ -186,7 +198,7 @@ public final class AdministratorClient {
             () ->
                 Backups.take(
                     folder,
-                    ChangeSettings.waiting(wait),
+                    ChangeSettings.waiting(wait).withNote(note),
                     listener,
                     plan,
                     output,
@@ -206,7 +218,7 @@ public final class AdministratorClient {
     return Failures.translating(
         () -> {
           try (RingUpdater updater =
-              RingUpdater.open(folder, ChangeSettings.waiting(wait), listener)) {
+              RingUpdater.open(folder, ChangeSettings.waiting(wait).withNote(note), listener)) {
             return new Result(operation.on(updater), List.of());
           }
         });

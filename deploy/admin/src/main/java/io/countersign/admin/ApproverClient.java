@@ -15,6 +15,7 @@ import io.countersign.client.Outcome;
 import io.countersign.deploy.client.internal.CardConnection;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.internal.Remarks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PublicKey;
@@ -116,13 +117,24 @@ public final class ApproverClient implements AutoCloseable {
    *     PENDING} if more delegates must sign first
    */
   public Outcome approve(ApprovalSheet sheet) throws IOException, InterruptedException {
+    return approve(sheet, "");
+  }
+
+  /**
+   * As {@link #approve(ApprovalSheet)}, and signs a comment with the approval.
+   *
+   * @throws IllegalArgumentException if the comment has over 256 characters, or a control character
+   */
+  public Outcome approve(ApprovalSheet sheet, String comment)
+      throws IOException, InterruptedException {
+    String line = Remarks.typed("comment", comment);
     if (!equals(sheet.reader)) {
       throw new AdminException(
           Reason.LOCAL,
           "another client read this sheet: read the request with the card of " + name());
     }
     return translating(
-        () -> outcome(sheet.approval.submit(PreparedApproval.UNTIL_REQUEST_ENDS, listener)));
+        () -> outcome(sheet.approval.submit(PreparedApproval.UNTIL_REQUEST_ENDS, line, listener)));
   }
 
   /**

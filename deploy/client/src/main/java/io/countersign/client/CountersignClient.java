@@ -134,6 +134,7 @@ public final class CountersignClient implements AutoCloseable {
               return List.of(first);
             },
             items -> access.request(key, items.get(0), options));
+    pending.requireNote(options.note());
     return new SigningOperation(pending, pending.submission(access, options.grant()))
         .run(
             wait,

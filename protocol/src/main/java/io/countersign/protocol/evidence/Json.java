@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.cfg.MutableCoercionConfig;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
+import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.ByteArrayInputStream;
@@ -30,6 +31,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
 
 /**
  * A strict JSON codec for signed payloads: UTF-8 only; no unknown, duplicate or null fields; no
@@ -64,6 +67,8 @@ public final class Json {
           .addModule(new OctetsModule())
           .build();
 
+  private static final Pattern OBJECT_START = Pattern.compile("^\\s*+\\{(?=\\s*+\")");
+
   private static final ObjectReader STRICT = MAPPER.reader();
   private static final ObjectReader LENIENT =
       STRICT.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -95,8 +100,25 @@ public final class Json {
    *     that type, or are a later version of it
    */
   public static <T> T read(String check, byte[] octets, Class<T> type) {
-    Versions.latest(type).ifPresent(latest -> version(check, octets, latest));
-    return read(STRICT, check, octets, type);
+    OptionalInt latest = Versions.latest(type);
+    boolean earlier =
+        latest.isPresent() && version(check, octets, latest.getAsInt()) < latest.getAsInt();
+    return read(STRICT, check, earlier ? withAddedField(octets, type) : octets, type);
+  }
+
+  /**
+   * Supplies the empty {@linkplain ReadsUpTo#adds field that an earlier version lacks}. An object
+   * that states it nevertheless is then refused for the duplicate.
+   */
+  private static byte[] withAddedField(byte[] octets, Class<?> type) {
+    ReadsUpTo format = type.getAnnotation(ReadsUpTo.class);
+    if (format == null || format.adds().isEmpty()) {
+      return octets;
+    }
+    return OBJECT_START
+        .matcher(new String(octets, StandardCharsets.ISO_8859_1))
+        .replaceFirst("$0\"" + format.adds() + "\":\"\",")
+        .getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /**

@@ -9,6 +9,8 @@ import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -108,9 +110,7 @@ public record SignedApproval(Jws jws, Approval approval) {
       Via via,
       String agentSerial,
       Jws.Signer card) {
-    byte[] payload = Json.write(ApprovalV2.of(approval, kind, after, via));
-    return new SignedApproval(
-        Jws.sign("RS256", Approval.TYPE, agentSerial, payload, card), approval);
+    return ApprovalV2.of(approval, kind, after, via).sign(agentSerial, card);
   }
 
   /** Returns the value by which the next approval of a chain covers this one and its signature. */
@@ -138,6 +138,26 @@ public record SignedApproval(Jws jws, Approval approval) {
     Set<String> names = new HashSet<>(Set.of(approval.agent()));
     acting().ifPresent(acting -> names.addAll(acting.names()));
     return names;
+  }
+
+  /** Returns the comment of the person whose card signed this approval, or empty. */
+  public String comment() {
+    return extension().map(ApprovalV2::comment).orElse("");
+  }
+
+  /** Returns the comments by author: the approver, or the people who acted for them. */
+  public Map<String, String> comments() {
+    Map<String, String> comments = new LinkedHashMap<>();
+    if (!comment().isEmpty()) {
+      comments.put(
+          acting().flatMap(others -> others.names().stream().findFirst()).orElse(approval.agent()),
+          comment());
+    }
+    via().statements().stream()
+        .map(Statement::read)
+        .filter(said -> !said.comment().isEmpty())
+        .forEach(said -> comments.put(said.agent(), said.comment()));
+    return comments;
   }
 
   /** Returns when the approval or its delegation ends, in epoch seconds. */

@@ -1,5 +1,8 @@
 package io.countersign.protocol.evidence;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.Remarks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.MessageDigest;
@@ -9,7 +12,7 @@ import java.security.NoSuchAlgorithmException;
  * A client's request to sign one document with one key and algorithm. Its id is the SHA-256 of the
  * signed JWS payload, so a request always has the same id everywhere (I6).
  *
- * @param v version, 1
+ * @param v version: 1, or 2 with a note
  * @param key name of the key
  * @param purpose one of the key's purposes, stated here so that the requester's signature covers
  *     it; or {@code batch} or {@code grant} for a request that is only approved
@@ -24,7 +27,9 @@ import java.security.NoSuchAlgorithmException;
  * @param notBefore epoch seconds
  * @param notAfter epoch seconds; no approval, vote or signature is given later
  * @param nonce 16 bytes in hex, chosen by the client
+ * @param note the requester's reason, which nobody verifies; empty for none
  */
+@ReadsUpTo(value = SigningRequest.NOTED_VERSION, adds = "note")
 public record SigningRequest(
     int v,
     String key,
@@ -38,9 +43,13 @@ public record SigningRequest(
     String requester,
     long notBefore,
     long notAfter,
-    String nonce) {
+    String nonce,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String note) {
   public static final String TYPE = "countersign-request+jws";
   public static final int VERSION = 1;
+
+  /** The version that has a {@link #note}. */
+  static final int NOTED_VERSION = 2;
 
   /** Maximum validity of a request: 400 days. */
   public static final long MAX_VALIDITY_SECONDS = 400L * 24 * 3600;
@@ -56,7 +65,7 @@ public record SigningRequest(
   public static final String MODE_ANY = "any";
 
   public SigningRequest {
-    check(v == VERSION, "version " + v + ", this program knows " + VERSION);
+    Remarks.require("request", "note", note, v, NOTED_VERSION);
     Name.require("key", key);
     Name.require("purpose", purpose);
     Name.require("requester", requester);
@@ -88,6 +97,49 @@ public record SigningRequest(
             + MAX_VALIDITY_SECONDS
             + " s, and end before the year 10000");
     check(Hex.spells(nonce, 16), "nonce must be 16 bytes in lower-case hex");
+  }
+
+  /** Creates a request without a note. */
+  public SigningRequest(
+      int v,
+      String key,
+      String purpose,
+      String alg,
+      String mode,
+      String digest,
+      long size,
+      String name,
+      String form,
+      String requester,
+      long notBefore,
+      long notAfter,
+      String nonce) {
+    this(
+        v, key, purpose, alg, mode, digest, size, name, form, requester, notBefore, notAfter, nonce,
+        "");
+  }
+
+  /**
+   * Returns this request with a note, in the earliest version that can hold it.
+   *
+   * @param text one line of at most 256 characters; empty for none
+   */
+  public SigningRequest withNote(String text) {
+    return new SigningRequest(
+        text.isEmpty() ? VERSION : NOTED_VERSION,
+        key,
+        purpose,
+        alg,
+        mode,
+        digest,
+        size,
+        name,
+        form,
+        requester,
+        notBefore,
+        notAfter,
+        nonce,
+        text);
   }
 
   public SignatureAlgorithm algorithm() {

@@ -99,7 +99,8 @@ final class ApprovalCheck {
         name,
         ring.policy().kind(name),
         signed.approval().device(),
-        signed.acting().map(ApprovalCheck::onBehalf));
+        signed.acting().map(ApprovalCheck::onBehalf),
+        signed.comments());
   }
 
   private static OnBehalf onBehalf(Acting acting) {

@@ -190,7 +190,8 @@ public final class EvidenceCheck {
         slot + 1,
         mandate.terms().slots(),
         mandate.notBefore(),
-        mandate.notAfter());
+        mandate.notAfter(),
+        mandate.parent().request().note());
   }
 
   /** Returns the approvers of each device, in signing order. */

@@ -1,9 +1,12 @@
 package io.countersign.protocol.offline;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.evidence.AgentKind;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The {@link Findings} of an evidence file, and what each approver was when they approved.
@@ -23,8 +26,23 @@ public record EvidenceReport(
    * @param device the device that they served: the signing device, or for a local change the device
    *     of the class
    * @param via present if others approved in this name
+   * @param comments the signed comments by author: the approver, or those who acted for them
    */
-  public record Approver(String name, AgentKind kind, String device, Optional<OnBehalf> via) {
+  public record Approver(
+      String name,
+      AgentKind kind,
+      String device,
+      Optional<OnBehalf> via,
+      Map<String, String> comments) {
+    public Approver {
+      comments = Collections.unmodifiableMap(new TreeMap<>(comments));
+    }
+
+    /** Creates an approver without a comment. */
+    public Approver(String name, AgentKind kind, String device, Optional<OnBehalf> via) {
+      this(name, kind, device, via, Map.of());
+    }
+
     /** Creates an approver who approved in person. */
     public Approver(String name, AgentKind kind, String device) {
       this(name, kind, device, Optional.empty());
@@ -55,9 +73,22 @@ public record EvidenceReport(
    * @param number the place of this signature in it, from 1 to {@code count}
    * @param notBefore epoch seconds
    * @param notAfter epoch seconds
+   * @param note the requester's note on it, or empty
    */
   public record Cover(
-      String kind, String request, int number, int count, long notBefore, long notAfter) {}
+      String kind,
+      String request,
+      int number,
+      int count,
+      long notBefore,
+      long notAfter,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String note) {
+    /** Creates a batch or grant without a note. */
+    public Cover(
+        String kind, String request, int number, int count, long notBefore, long notAfter) {
+      this(kind, request, number, count, notBefore, notAfter, "");
+    }
+  }
 
   /** Returns the approvers behind one of the signing devices. */
   public List<Approver> approversOf(Findings.Device device) {

@@ -108,9 +108,11 @@ public record Authority(Acting acting, String certificate) {
   }
 
   /** Signs the statement that asks the node to act. */
-  public String statement(ApproverCard card, String act, SignedRequest signed, Instant now) {
+  public String statement(
+      ApproverCard card, String act, String comment, SignedRequest signed, Instant now) {
     String id = acting.certificate().map(DelegationCertificate::id).orElse("");
     return Statement.of(card.name(), act, acting.principal(), id, signed, now)
+        .withComment(comment)
         .sign(card.serial(), card::sign);
   }
 }

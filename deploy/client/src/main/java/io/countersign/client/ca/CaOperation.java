@@ -147,6 +147,7 @@ public final class CaOperation<T> {
     }
     found.get().requireSubject(plan.subject(), file.get());
     String id = ring.id(key.name(), found.get(), file.get());
+    PendingFile.requireNote(options.note(), found.get().request(), file.get());
     Optional<Answer> state = ring.status(id);
     Optional<String> why =
         plan.outdated(found.get().items(), state.filter(Answer::isSigned).isPresent());

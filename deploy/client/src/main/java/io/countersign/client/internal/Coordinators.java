@@ -2,6 +2,7 @@ package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.internal.Remarks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpRequest;
 import java.time.Duration;
@@ -130,7 +131,16 @@ public final class Coordinators {
   byte[] submit(
       String signedRequest, @Nullable Octets content, Map<String, Object> fields, Duration wait)
       throws InterruptedException {
-    return post("/v1/requests", wait, submission(signedRequest, content, fields));
+    if (connections.size() > 1 && Notes.isIn(signedRequest)) {
+      Notes.requireReaders(connections);
+    }
+    try {
+      return post("/v1/requests", wait, submission(signedRequest, content, fields));
+    } catch (ClientException e) {
+      throw Remarks.isUnread(e) && Notes.isIn(signedRequest)
+          ? Notes.unreadableBy("the coordinator")
+          : e;
+    }
   }
 
   static Map<String, Object> submission(

@@ -39,7 +39,12 @@ public final class Grants {
    * @param from the start; if empty, the time at which the request is made
    */
   public record Spec(
-      String key, List<String> purposes, int count, Optional<Instant> from, Duration validity) {
+      String key,
+      List<String> purposes,
+      int count,
+      Optional<Instant> from,
+      Duration validity,
+      String note) {
     private List<String> parameters() {
       return List.of(
           Grant.PURPOSE,
@@ -121,7 +126,8 @@ public final class Grants {
   public static Reply ask(RingAccess access, Spec spec, Duration wait, Consumer<Answer> seen)
       throws IOException, InterruptedException {
     MandateSupport.require(access);
-    SignedRequest request = access.pending().of(spec.parameters(), () -> request(access, spec));
+    SignedRequest request =
+        access.pending().of(spec.parameters(), spec.note(), () -> request(access, spec));
     Octets content = spec.terms(access.requester(), request.request().notBefore()).encode();
     SigningOperation.Submission submission =
         (limit, states) -> {
@@ -151,6 +157,7 @@ public final class Grants {
             terms.encode().toByteArray());
     SigningOptions options =
         SigningOptions.DEFAULT
+            .withNote(spec.note())
             .withMode(SigningRequest.MODE_ANY)
             .withValidity(Duration.ofSeconds(terms.notAfter() - now));
     return access.pending().create(access.spec(spec.key(), content, options), now);
@@ -260,7 +267,8 @@ public final class Grants {
         request.requester(),
         Math.max(request.notBefore(), grant.notBefore()),
         Math.min(request.notAfter(), grant.notAfter()),
-        Mandate.nonce(Octets.ofHex(grant.id()), unique));
+        Mandate.nonce(Octets.ofHex(grant.id()), unique),
+        request.note());
   }
 
   private static String digits(String id) {

@@ -130,6 +130,20 @@ public record PendingFile(Map<String, String> subject, String request, List<Prep
   }
 
   /**
+   * Checks that a command gives no other note than the request in a file has.
+   *
+   * @throws FormatException of kind {@code CHANGED}
+   */
+  public static void requireNote(String note, String request, Path file) {
+    if (!note.isEmpty() && !note.equals(SignedRequest.again(request).note())) {
+      throw new FormatException(
+          FormatException.Kind.CHANGED,
+          "the note changed since the request in %s was made: leave it out to resume, or delete that file to ask again"
+              .formatted(file));
+    }
+  }
+
+  /**
    * Returns the request, after checking that this requester signed it for this key, and for the
    * item if there is just one.
    *

@@ -54,6 +54,7 @@ public final class PendingRequests {
    *
    * @param name the document's name, which approvers see
    * @param content the document, unless it is too large to send
+   * @param note the requester's reason, or empty
    */
   public record Spec(
       String name,
@@ -64,7 +65,26 @@ public final class PendingRequests {
       SignatureAlgorithm algorithm,
       String mode,
       Duration validity,
-      String purpose) {
+      String purpose,
+      String note) {
+    /** Creates the parameters of a request without a note. */
+    public Spec(
+        String name,
+        long size,
+        Octets digest,
+        Optional<Octets> content,
+        Ring.KeySet key,
+        SignatureAlgorithm algorithm,
+        String mode,
+        Duration validity,
+        String purpose) {
+      this(name, size, digest, content, key, algorithm, mode, validity, purpose, "");
+    }
+
+    public Spec withNote(String text) {
+      return new Spec(name, size, digest, content, key, algorithm, mode, validity, purpose, text);
+    }
+
     /** Returns true if the bytes are a valid signature of the document under the key. */
     public boolean isSignedBy(Octets signature) {
       return SignatureVerifier.verify(
@@ -90,8 +110,9 @@ public final class PendingRequests {
   }
 
   /** As {@link #of(Spec)}, for a request whose content depends on the time of its creation. */
-  SignedRequest of(List<String> parameters, Supplier<SignedRequest> create) throws IOException {
-    return of(file(parameters), request -> true, create);
+  SignedRequest of(List<String> parameters, String note, Supplier<SignedRequest> create)
+      throws IOException {
+    return of(file(parameters), request -> Notes.resumes(note, request), create);
   }
 
   private SignedRequest of(
@@ -180,7 +201,7 @@ public final class PendingRequests {
             now,
             now + spec.validity().toSeconds(),
             HexFormat.of().formatHex(nonce));
-    return sign(request);
+    return sign(request.withNote(spec.note()));
   }
 
   /** Signs a request as this requester, without storing it. */
@@ -198,6 +219,7 @@ public final class PendingRequests {
    */
   private static boolean isFor(Spec spec, SigningRequest pending) {
     return pending.form().equals(form(spec))
+        && Notes.resumes(spec.note(), pending)
         && (pending.purpose().equals(spec.purpose())
             || (RequestKind.of(pending.purpose()) == RequestKind.DOCUMENT
                 && spec.key().record().signsAnything()));

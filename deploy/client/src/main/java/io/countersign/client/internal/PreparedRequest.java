@@ -62,6 +62,11 @@ public record PreparedRequest(
     return new PreparedRequest(file, request, items, false);
   }
 
+  /** As {@link PendingFile#requireNote}. */
+  public void requireNote(String note) {
+    file.ifPresent(path -> PendingFile.requireNote(note, request.jws().text(), path));
+  }
+
   /** Returns the submission of a request that has one item. */
   public SigningOperation.Submission submission(RingAccess access, Optional<String> grant) {
     ToBeSigned item = items.get(0).toBeSigned();

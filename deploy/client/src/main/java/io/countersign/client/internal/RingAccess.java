@@ -189,7 +189,8 @@ public final class RingAccess implements AutoCloseable {
         toBeSigned.algorithm(),
         options.mode(),
         options.validity(),
-        toBeSigned.purpose());
+        toBeSigned.purpose(),
+        options.note());
   }
 
   /** Returns a new signed request, which is neither stored nor sent. */

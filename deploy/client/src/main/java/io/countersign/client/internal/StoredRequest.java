@@ -1,6 +1,7 @@
 package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
+import io.countersign.protocol.evidence.internal.Remarks;
 import java.io.IOException;
 
 /**
@@ -21,6 +22,9 @@ public interface StoredRequest {
 
   /** Handles a failed submission, and returns the failure to throw. */
   default ClientException rejected(ClientException failure) throws IOException {
+    if (CheckCodes.of(failure).equals(Remarks.OLDER_NODES)) {
+      forget(); // Or a run without the note would send it again.
+    }
     return failure;
   }
 }

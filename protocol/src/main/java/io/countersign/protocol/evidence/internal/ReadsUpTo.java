@@ -14,4 +14,10 @@ import java.lang.annotation.Target;
 public @interface ReadsUpTo {
   /** Returns the version. */
   int value();
+
+  /**
+   * Returns the name of a text field that only this version has, if there is one. The same record
+   * then reads the version before, with that field empty.
+   */
+  String adds() default "";
 }

@@ -14,15 +14,24 @@ import java.util.Optional;
  * @param validFor how long approvers have
  * @param replacesPending cancels this requester's other changes that still wait
  * @param isNotLocal asks the admin key's usual quorums, even for a change within a local class
+ * @param note the reason that every request of the change carries, or empty
  */
 public record ChangeSettings(
-    Duration timeout, Optional<Duration> validFor, boolean replacesPending, boolean isNotLocal) {
+    Duration timeout,
+    Optional<Duration> validFor,
+    boolean replacesPending,
+    boolean isNotLocal,
+    String note) {
   private static final Duration SHORTEST = Duration.ofHours(1);
   private static final Duration FOR_PEOPLE = Duration.ofDays(4);
   private static final Duration LONGEST = Duration.ofSeconds(AdminDocument.MAX_VALIDITY_SECONDS);
 
   public static ChangeSettings waiting(Duration timeout) {
-    return new ChangeSettings(timeout, Optional.empty(), false, false);
+    return new ChangeSettings(timeout, Optional.empty(), false, false, "");
+  }
+
+  public ChangeSettings withNote(String text) {
+    return new ChangeSettings(timeout, validFor, replacesPending, isNotLocal, text);
   }
 
   /**

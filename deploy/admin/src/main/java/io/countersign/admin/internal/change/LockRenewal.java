@@ -36,7 +36,7 @@ final class LockRenewal {
    *
    * @return the ids of the requests
    */
-  static List<String> file(Session session, Configuration before)
+  static List<String> file(Session session, Configuration before, String note)
       throws IOException, InterruptedException {
     List<String> keys =
         LockChanges.changed(before, session.ring().configuration()).stream()
@@ -56,7 +56,7 @@ final class LockRenewal {
               });
       for (String key : keys) {
         if (UnlockRequests.isStale(locks, key)) {
-          String id = UnlockRequests.file(session, key, locks).orElseThrow().id();
+          String id = UnlockRequests.file(session, key, note, locks).orElseThrow().id();
           filed.add(id);
           session
               .listener()

@@ -77,7 +77,7 @@ public final class RingUpdater implements AutoCloseable {
     this.asked = asked;
     this.delivery = new RecordDelivery(session, folder);
     this.drafts = new Drafts(session.keys().records().path(), clock);
-    this.signatures = new Signatures(session, asked.timeout(), clock);
+    this.signatures = new Signatures(session, asked.timeout(), asked.note(), clock);
     this.format = new RecordFormat(session, folder, drafts);
     this.proposal = new RecordProposal(session, asked, drafts, format, signatures, delivery);
   }
@@ -142,6 +142,11 @@ public final class RingUpdater implements AutoCloseable {
   /** Sets how the difference is shortened for the administrator, but not for approvers. */
   public void summarizeBy(UnaryOperator<ConfigurationDiff> shortening) {
     shortened = shortening;
+  }
+
+  /** Returns the reason that the change's requests carry, or empty. */
+  public String note() {
+    return asked.note();
   }
 
   /** Returns how long a change waits for each of its stages. */
@@ -243,7 +248,7 @@ public final class RingUpdater implements AutoCloseable {
   }
 
   private void renewLocks(Configuration before) throws IOException, InterruptedException {
-    unlocks.addAll(LockRenewal.file(session, before));
+    unlocks.addAll(LockRenewal.file(session, before, note()));
     if (!unlocks.isEmpty()) {
       report(ChangeResult.UNLOCK_REQUESTS, unlocks);
     }

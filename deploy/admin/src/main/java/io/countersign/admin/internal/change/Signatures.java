@@ -4,6 +4,7 @@ import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ClientException;
 import io.countersign.client.Outcome;
+import io.countersign.client.internal.CheckCodes;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
@@ -14,6 +15,7 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Remarks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayInputStream;
@@ -36,6 +38,7 @@ public final class Signatures {
 
   private final Session session;
   private final Duration timeout;
+  private final String note;
   private final Clock clock;
   private final List<PendingRequests.Spec> obtained = new ArrayList<>();
 
@@ -62,9 +65,10 @@ public final class Signatures {
     }
   }
 
-  Signatures(Session session, Duration timeout, Clock clock) {
+  Signatures(Session session, Duration timeout, String note, Clock clock) {
     this.session = session;
     this.timeout = timeout;
+    this.note = note;
     this.clock = clock;
   }
 
@@ -72,26 +76,28 @@ public final class Signatures {
   public PendingRequests.Spec ofAdminKey(
       String name, byte[] document, String purpose, Duration validity) throws IOException {
     return RequestSpecs.of(
-        document(document, AdminDocument.ALGORITHM),
-        name,
-        session.key(RingRecord.SWA),
-        AdminDocument.ALGORITHM,
-        "parallel",
-        validity,
-        purpose);
+            document(document, AdminDocument.ALGORITHM),
+            name,
+            session.key(RingRecord.SWA),
+            AdminDocument.ALGORITHM,
+            "parallel",
+            validity,
+            purpose)
+        .withNote(note);
   }
 
   /** Describes a request by which a key agrees to a change that concerns it. */
   public PendingRequests.Spec agreement(
       String key, String name, byte[] document, SignatureAlgorithm algorithm) throws IOException {
     return RequestSpecs.of(
-        document(document, algorithm),
-        name,
-        session.key(key),
-        algorithm,
-        SigningRequest.MODE_ANY,
-        AGREEMENT,
-        Purposes.ADMIN);
+            document(document, algorithm),
+            name,
+            session.key(key),
+            algorithm,
+            SigningRequest.MODE_ANY,
+            AGREEMENT,
+            Purposes.ADMIN)
+        .withNote(note);
   }
 
   private static Document document(byte[] content, SignatureAlgorithm algorithm)
@@ -109,10 +115,7 @@ public final class Signatures {
     Instant deadline = clock.instant().plus(timeout);
     if (specs.size() > 1) {
       for (PendingRequests.Spec spec : specs) {
-        RequestView view =
-            session
-                .api()
-                .submit(session.requests().of(spec).jws().text(), spec.content().orElse(null));
+        RequestView view = submit(spec);
         session.listener().progress("request " + view.id() + " is for " + spec.name());
       }
     }
@@ -122,6 +125,19 @@ public final class Signatures {
       signatures.add(obtain(spec, left.isNegative() ? Duration.ZERO : left));
     }
     return signatures;
+  }
+
+  private RequestView submit(PendingRequests.Spec spec) throws IOException, InterruptedException {
+    try {
+      return session
+          .api()
+          .submit(session.requests().of(spec).jws().text(), spec.content().orElse(null));
+    } catch (ApiException e) {
+      if (CheckCodes.ofRefusal(String.valueOf(e.getMessage())).equals(Remarks.OLDER_NODES)) {
+        session.requests().forget(spec); // Or a run without the note would send it again.
+      }
+      throw e;
+    }
   }
 
   /** Like {@link #obtain(List)}, for one request. */

@@ -151,7 +151,7 @@ public final class Follower {
     lockedPolls.keySet().retainAll(keys);
     for (String key : keys) {
       if (lockedPolls.merge(key, 1, Integer::sum) == POLLS_UNTIL_UNLOCK || late) {
-        UnlockRequests.file(updater.session(), key)
+        UnlockRequests.file(updater.session(), key, updater.note())
             .ifPresent(
                 request ->
                     say(

@@ -46,8 +46,10 @@ public final class GrantRequest {
   }
 
   /** Submits or resumes the request, and waits for its approval. */
-  public Reply ask(Session session, Duration wait) throws IOException, InterruptedException {
-    Grants.Spec spec = new Grants.Spec(key, purposes(session.signingKey(key)), count, start, valid);
+  public Reply ask(Session session, String note, Duration wait)
+      throws IOException, InterruptedException {
+    Grants.Spec spec =
+        new Grants.Spec(key, purposes(session.signingKey(key)), count, start, valid, note);
     return Grants.ask(session.access(), spec, wait, session.requestProgress());
   }
 

@@ -43,7 +43,9 @@ public final class Dissents {
       person.hand().requireDissent(asked.signed(), act, reason);
       if (person.atNode().isPresent()) {
         Matter matter = new Matter(request, Octets.EMPTY, Map.of(), Map.of(), 0, reason);
-        return person.delegating().act(person.atNode().get(), act, asked.signed(), matter);
+        return person
+            .delegating()
+            .act(person.atNode().get(), act, /* comment= */ "", asked.signed(), matter);
       }
       SignedDissent own = person.hand().dissent(asked.signed().id(), request, act, reason);
       return Outcome.done(List.of(), List.of(own.jws().text()), List.of());

@@ -11,6 +11,7 @@ import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Remarks;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -85,14 +86,34 @@ public final class PreparedApproval {
     }
   }
 
-  /** Signs and sends the approvals, again if somebody else extends a chain first. */
-  public Decision submit(Duration validFor, Listener listener) throws InterruptedException {
+  /**
+   * Signs and sends the approvals, again if somebody else extends a chain first.
+   *
+   * @param comment from {@link Remarks#typed}; empty for none
+   */
+  public Decision submit(Duration validFor, String comment, Listener listener)
+      throws InterruptedException {
     requireShown();
+    try {
+      return signAndSend(validFor, comment, listener);
+    } catch (RuntimeException e) {
+      // A coordinator, a delegation service and a held card each report it in their own type.
+      if (comment.isEmpty() || !Remarks.isUnread(e)) {
+        throw e;
+      }
+      throw new AdminException(
+          Reason.REFUSED,
+          String.valueOf(Remarks.unreadableBy("the ring's nodes", "comment").getMessage()));
+    }
+  }
+
+  private Decision signAndSend(Duration validFor, String comment, Listener listener)
+      throws InterruptedException {
     Sheet sheet = confirmed;
     String id = sheet.summary().id();
     for (int tries = 1; ; tries++) {
       Approver.VerifiedRequest asked = sheet.asked();
-      Outcome outcome = sign(asked, validFor);
+      Outcome outcome = sign(asked, validFor, comment);
       Decision.reportNotes(outcome, listener);
       if (outcome.missing() > 0) {
         return new Decision(sheet, outcome);
@@ -132,7 +153,7 @@ public final class PreparedApproval {
   /**
    * Has the card or the node sign, with the unlock offers as they are after the person's reading.
    */
-  private Outcome sign(Approver.VerifiedRequest asked, Duration validFor)
+  private Outcome sign(Approver.VerifiedRequest asked, Duration validFor, String comment)
       throws InterruptedException {
     Octets id = asked.signed().id();
     String text = asked.shown().request();
@@ -144,13 +165,13 @@ public final class PreparedApproval {
         Matter matter = new Matter(text, content, asked.chains(), offers, validFor.toSeconds(), "");
         return person
             .delegating()
-            .act(person.atNode().get(), Statement.APPROVE, asked.signed(), matter);
+            .act(person.atNode().get(), Statement.APPROVE, comment, asked.signed(), matter);
       }
       List<String> signed = new ArrayList<>();
       List<String> notes = new ArrayList<>();
       person
           .hand()
-          .approveAll(id, text, enclosed, asked.chains(), validFor)
+          .approveAll(id, text, enclosed, asked.chains(), validFor, comment)
           .forEach(approval -> signed.add(approval.jws().text()));
       signed.addAll(person.hand().answers(id, text, enclosed, offers, notes::add));
       return Outcome.done(List.of(), signed, notes);

@@ -92,6 +92,7 @@ public final class JobSigning {
             subject,
             () -> List.of(job.prepare()),
             items -> access.request(key, items.get(0), signing));
+    pending.requireNote(signing.note());
     return new SigningOperation(
             new Stored(pending, subject, place, session.listener()),
             pending.submission(access, signing.grant()))

@@ -165,6 +165,7 @@ public final class SeveralFiles {
             subject,
             this::prepare,
             entries -> Batches.request(session.access(), key, entries, options));
+    pending.requireNote(options.note());
     if (pending.items().size() != jobs.size()) {
       throw new AdminException(
           Reason.INTEGRITY, "the .pending file is for other files: delete it to ask again");

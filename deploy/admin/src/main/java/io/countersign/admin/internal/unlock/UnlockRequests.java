@@ -46,9 +46,9 @@ public final class UnlockRequests {
    * @throws AdminException if the key opens only for single requests, and neither a resharing nor a
    *     change of cards is pending
    */
-  public static Optional<RequestView> file(Session session, String name)
+  public static Optional<RequestView> file(Session session, String name, String note)
       throws IOException, InterruptedException {
-    return file(session, name, session.api().locks());
+    return file(session, name, note, session.api().locks());
   }
 
   /**
@@ -63,8 +63,9 @@ public final class UnlockRequests {
                     && !share.problem().isEmpty());
   }
 
-  /** Like {@link #file(Session, String)}, for a report of the locks that the caller has. */
-  public static Optional<RequestView> file(Session session, String name, LocksView locks)
+  /** Like {@link #file(Session, String, String)}, for a report of the locks that the caller has. */
+  public static Optional<RequestView> file(
+      Session session, String name, String note, LocksView locks)
       throws IOException, InterruptedException {
     Ring ring = session.ring();
     Ring.KeySet key = session.key(name);
@@ -106,7 +107,8 @@ public final class UnlockRequests {
             SigningRequest.MODE_ANY,
             VALIDITY,
             UnlockDocument.PURPOSE);
-    return Optional.of(session.api().submit(session.requests().create(spec).jws().text(), content));
+    return Optional.of(
+        session.api().submit(session.requests().create(spec.withNote(note)).jws().text(), content));
   }
 
   /** Returns the id of the resharing that a key opens for. The admin key commits every order. */

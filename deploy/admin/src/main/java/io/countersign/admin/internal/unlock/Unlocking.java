@@ -40,9 +40,9 @@ public final class Unlocking {
   }
 
   /** Files a request, or finds the open one, and waits for the approvers. */
-  public Result run(Duration wait) throws IOException, InterruptedException {
+  public Result run(String note, Duration wait) throws IOException, InterruptedException {
     LocksView locks = awaitNone(LockState.LOCKING, LOCKING);
-    Optional<RequestView> request = UnlockRequests.file(session, key);
+    Optional<RequestView> request = UnlockRequests.file(session, key, note);
     if (request.isPresent()) {
       return follow(request.get(), wait);
     }

@@ -108,7 +108,7 @@ class RepeatedChangeTest {
     assertThat(plain.validity(ring)).isEqualTo(Duration.ofDays(4));
     assertThatThrownBy(
             () ->
-                new ChangeSettings(Duration.ZERO, Optional.of(Duration.ofDays(8)), false, false)
+                new ChangeSettings(Duration.ZERO, Optional.of(Duration.ofDays(8)), false, false, "")
                     .validity(ring))
         .hasMessageContaining("7d");
     assertThat(ChangeSummary.lines(before, ring.configuration()))

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JcaSettings {
   private static final List<String> NAMES =
-      List.of("conf", "certificates", "wait", "grant", "name");
+      List.of("conf", "certificates", "wait", "grant", "name", "note");
 
   private JcaSettings() {}
 
@@ -46,7 +46,8 @@ final class JcaSettings {
         setting.apply("certificates").map(Path::of),
         Durations.parse(setting.apply("wait").orElse("5m"), ChronoUnit.SECONDS),
         setting.apply("grant"),
-        setting.apply("name").orElse("jca"));
+        setting.apply("name").orElse("jca"),
+        setting.apply("note").orElse(""));
   }
 
   private static Map<String, String> pairs(String argument) {

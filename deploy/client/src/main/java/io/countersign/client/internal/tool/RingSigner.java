@@ -145,7 +145,8 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
       throws IOException, InterruptedException {
     SigningOptions options =
         settings.grant().map(SigningOptions.DEFAULT::withGrant).orElse(SigningOptions.DEFAULT);
-    PendingRequests.Spec spec = access.spec(key.name(), toBeSigned, options);
+    PendingRequests.Spec spec =
+        access.spec(key.name(), toBeSigned, options.withNote(settings.note()));
     return SigningOperation.of(access.submitter(), spec, options.grant())
         .run(settings.timeout(), answer -> seen.accept(answer.status()))
         .result();

@@ -83,9 +83,13 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
 
   /** Signs this card's statement and submits it to the node that has the key. */
   public Outcome act(
-      Authority authority, String act, SignedRequest signed, DelegationCalls.Matter matter)
+      Authority authority,
+      String act,
+      String comment,
+      SignedRequest signed,
+      DelegationCalls.Matter matter)
       throws InterruptedException {
-    String statement = authority.statement(card, act, signed, clock.instant());
+    String statement = authority.statement(card, act, comment, signed, clock.instant());
     return atNode(authority.acting().principal(), desk -> desk.act(card, statement, matter));
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.protocol.evidence.internal.Remarks;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -7,6 +8,7 @@ import io.countersign.protocol.offline.Findings;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The text form of verified evidence. */
@@ -20,11 +22,18 @@ public final class EvidenceText {
     lines.add(
         "asked for by %s, as '%s': request %s"
             .formatted(found.request().requester(), found.request().name(), found.requestId()));
+    String requester = found.request().requester();
+    note(requester, found.request().note()).ifPresent(lines::add);
     report.cover().map(EvidenceText::line).ifPresent(lines::add);
+    report
+        .cover()
+        .flatMap(cover -> note(requester + " on the " + cover.kind(), cover.note()))
+        .ifPresent(lines::add);
     String verb = UnwrapDocument.isRequested(found.request()) ? "unwrapped" : "signed";
     for (Findings.Device device : found.devices()) {
       lines.add(verb + line(device.name(), report.approversOf(device)));
     }
+    lines.addAll(comments(report));
     lines.add(
         "%s, released %s by the clock of %s"
             .formatted(
@@ -35,6 +44,22 @@ public final class EvidenceText {
         "key %s of ring %s, configuration record %d; record 0 is %s"
             .formatted(found.request().key(), found.ring(), found.ringRecord(), found.genesis()));
     return lines;
+  }
+
+  private static Optional<String> note(String from, String note) {
+    return note.isEmpty()
+        ? Optional.empty()
+        : Optional.of("note from " + from + ": " + Remarks.quoted(note));
+  }
+
+  /** Lists each comment once, although its author signed it for every device. */
+  private static List<String> comments(EvidenceReport report) {
+    return report.findings().devices().stream()
+        .flatMap(device -> report.approversOf(device).stream())
+        .flatMap(approver -> approver.comments().entrySet().stream())
+        .map(said -> "comment from " + said.getKey() + ": " + Remarks.quoted(said.getValue()))
+        .distinct()
+        .toList();
   }
 
   private static String line(EvidenceReport.Cover cover) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param record number of the configuration record that was current at signing time
  * @param genesis SHA-256 of configuration record 0, in hex
  * @param request id of the request, in hex
+ * @param note the requester's note; absent if none
  * @param released release time of the signature in epoch seconds, by the clock of {@code
  *     coordinator}
  * @param under the batch or grant that was approved in place of the request; absent if none
@@ -24,6 +26,7 @@ public record EvidenceView(
     String request,
     String requester,
     String name,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String note,
     String key,
     String algorithm,
     String mode,
@@ -44,12 +47,14 @@ public record EvidenceView(
    * @param kind {@code person} or {@code machine}
    * @param device the device that the approver served
    * @param via the delegates or the role's holder who approved in this name; absent if none
+   * @param comments by author; absent if none
    */
   public record Approval(
       String agent,
       String kind,
       String device,
-      @JsonInclude(JsonInclude.Include.NON_NULL) EvidenceReport.@Nullable OnBehalf via) {}
+      @JsonInclude(JsonInclude.Include.NON_NULL) EvidenceReport.@Nullable OnBehalf via,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> comments) {}
 
   private static Device device(EvidenceReport report, Findings.Device device) {
     return new Device(
@@ -59,7 +64,11 @@ public record EvidenceView(
             .map(
                 one ->
                     new Approval(
-                        one.name(), one.kind().label(), one.device(), one.via().orElse(null)))
+                        one.name(),
+                        one.kind().label(),
+                        one.device(),
+                        one.via().orElse(null),
+                        one.comments()))
             .toList());
   }
 
@@ -72,6 +81,7 @@ public record EvidenceView(
         found.requestId().hex(),
         found.request().requester(),
         found.request().name(),
+        found.request().note(),
         found.request().key(),
         found.request().alg(),
         found.mode(),

@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence.internal.delegation;
 import static io.countersign.protocol.evidence.internal.delegation.Checks.form;
 import static io.countersign.protocol.evidence.internal.delegation.Checks.require;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
@@ -11,13 +12,15 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.Remarks;
 import java.time.Instant;
 import java.util.Set;
 
 /**
  * The decision of a delegate or a role's holder on one request, signed with their own card.
  *
- * @param v version, 1
+ * @param v version: 1, or 2 with a comment
  * @param agent the signer
  * @param act {@code approve}, {@code refuse} or {@code withdraw}
  * @param principal the person or role for whom they act
@@ -25,7 +28,9 @@ import java.util.Set;
  * @param request id of the request, 64 hex digits
  * @param digest hash of the document, lower-case hex
  * @param issued epoch seconds
+ * @param comment the signer's words on an approval; empty for none
  */
+@ReadsUpTo(value = Statement.COMMENTED_VERSION, adds = "comment")
 public record Statement(
     int v,
     String agent,
@@ -35,9 +40,11 @@ public record Statement(
     String request,
     String digest,
     String key,
-    long issued) {
+    long issued,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String comment) {
   public static final String TYPE = "countersign-delegate-statement+jws";
   public static final int VERSION = 1;
+  static final int COMMENTED_VERSION = 2;
   public static final int MAX_CHARS = 3 * 1024;
 
   public static final String APPROVE = "approve";
@@ -45,7 +52,8 @@ public record Statement(
   private static final Set<String> ACTS = Set.of(APPROVE, Dissent.REFUSE, Dissent.WITHDRAW);
 
   public Statement {
-    form(v == VERSION, "version " + v + ", this program knows " + VERSION);
+    Remarks.require("delegation", "comment", comment, v, COMMENTED_VERSION);
+    form(comment.isEmpty() || act.equals(APPROVE), "only an approval has a comment");
     Name.require("agent", agent);
     form(ACTS.contains(act), "act must be approve, refuse or withdraw");
     Name.require("principal", principal);
@@ -74,7 +82,23 @@ public record Statement(
         signed.id().hex(),
         signed.request().digest(),
         signed.request().key(),
-        now.getEpochSecond());
+        now.getEpochSecond(),
+        "");
+  }
+
+  /** Returns this statement with a comment, in the earliest version that can hold it. */
+  public Statement withComment(String text) {
+    return new Statement(
+        text.isEmpty() ? VERSION : COMMENTED_VERSION,
+        agent,
+        act,
+        principal,
+        certificate,
+        request,
+        digest,
+        key,
+        issued,
+        text);
   }
 
   /** Signs with the card of {@link #agent} and returns the compact JWS. */
@@ -100,7 +124,9 @@ public record Statement(
     Checks.signedBy(parse(text), ring, read.agent);
     Instant issued = Instant.ofEpochSecond(read.issued);
     require(
-        read.equals(of(read.agent, read.act, read.principal, read.certificate, signed, issued)),
+        read.equals(
+            of(read.agent, read.act, read.principal, read.certificate, signed, issued)
+                .withComment(read.comment)),
         "delegation:statement",
         "the statement of " + read.agent + " is for another request");
     require(

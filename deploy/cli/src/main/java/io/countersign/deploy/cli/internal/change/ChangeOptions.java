@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.change;
 import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.NoteOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import java.io.IOException;
@@ -19,6 +20,8 @@ public final class ChangeOptions {
           + " 5 cannot succeed at present; 6 integrity failure.";
 
   @Mixin private Confirmation confirmation = new Confirmation();
+
+  @Mixin private NoteOption note = new NoteOption();
 
   @Option(
       names = "--wait",
@@ -60,7 +63,7 @@ public final class ChangeOptions {
   }
 
   public ChangeSettings settings() {
-    return new ChangeSettings(wait, validFor, replacePending, notLocal);
+    return new ChangeSettings(wait, validFor, replacePending, notLocal, note.text());
   }
 
   /** Opens the ring for a change that reports to the terminal. */

@@ -7,6 +7,7 @@ import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.NoteOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -86,6 +87,8 @@ public final class GrantCommand implements Callable<Integer> {
           "What it covers; may be repeated (default: the key's purpose, if it has only one).")
   private List<String> purposes = new ArrayList<>();
 
+  @Mixin private NoteOption note = new NoteOption();
+
   @Option(
       names = "--wait",
       paramLabel = "DURATION",
@@ -98,7 +101,7 @@ public final class GrantCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     GrantRequest request = new GrantRequest(key, purposes, count, from, valid, Instant.now());
     try (Session session = Session.current(options.existing(), Console::say)) {
-      return report(request.ask(session, wait));
+      return report(request.ask(session, note.text(), wait));
     }
   }
 

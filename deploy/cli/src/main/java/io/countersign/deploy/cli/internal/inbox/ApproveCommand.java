@@ -5,6 +5,7 @@ import io.countersign.admin.internal.inbox.PreparedApproval;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RemarkConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import java.io.IOException;
@@ -63,6 +64,13 @@ public final class ApproveCommand implements Callable<Integer> {
   private Duration validFor = PreparedApproval.UNTIL_REQUEST_ENDS;
 
   @Option(
+      names = "--comment",
+      paramLabel = "TEXT",
+      converter = RemarkConverter.class,
+      description = "A comment, which is signed with your approval (at most 256 characters).")
+  private String comment = "";
+
+  @Option(
       names = "--yes",
       description = "Do not ask for confirmation. Without a terminal, the command never asks.")
   private boolean yes;
@@ -84,7 +92,10 @@ public final class ApproveCommand implements Callable<Integer> {
       approval.requireShown();
       confirm(person.name(), terminal());
       return Decisions.report(
-          person, approval.submit(validFor, Console::say), Statement.APPROVE, options.json());
+          person,
+          approval.submit(validFor, comment, Console::say),
+          Statement.APPROVE,
+          options.json());
     }
   }
 

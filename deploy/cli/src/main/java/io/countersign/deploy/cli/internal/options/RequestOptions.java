@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Stack;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -28,6 +29,8 @@ public final class RequestOptions {
       defaultValue = "parallel",
       description = "One device after another, or all at once (default: parallel).")
   private String mode = "parallel";
+
+  @Mixin private NoteOption note = new NoteOption();
 
   @Option(
       names = "--wait",
@@ -101,6 +104,7 @@ public final class RequestOptions {
           ExitCode.LOCAL,
           "--valid-for must be 5 minutes to 400 days, got " + Durations.text(valid));
     }
-    return new SigningOptions(mode, valid, Optional.of(grant).filter(id -> !id.isEmpty()));
+    return new SigningOptions(
+        mode, valid, Optional.of(grant).filter(id -> !id.isEmpty()), note.text());
   }
 }

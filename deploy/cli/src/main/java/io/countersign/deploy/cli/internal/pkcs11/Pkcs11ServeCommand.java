@@ -7,6 +7,7 @@ import io.countersign.client.internal.tool.ToolSettings;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.NoteOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
@@ -75,6 +76,8 @@ final class Pkcs11ServeCommand implements Callable<Integer> {
               + " directory in $XDG_RUNTIME_DIR, or else in /tmp).")
   private Optional<Path> socket = Optional.empty();
 
+  @Mixin private NoteOption note = new NoteOption();
+
   @Option(
       names = "--wait",
       paramLabel = "DURATION",
@@ -100,7 +103,8 @@ final class Pkcs11ServeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ToolSettings settings =
-        new ToolSettings(options.existing().clientConfig(), keys, certificates, wait, grant, name);
+        new ToolSettings(
+            options.existing().clientConfig(), keys, certificates, wait, grant, name, note.text());
     try (RingSigner signer = RingSigner.open(settings, Console::say);
         TokenServer server =
             TokenServer.listen(

@@ -238,7 +238,8 @@ public final class SignCommand implements PlainCommand {
           byDigest.isPresent() ? byDigest.get() : source.read(List.of(algorithm.hashAlgorithm()));
       PendingRequests.Spec spec =
           RequestSpecs.of(
-              document, name(source), keySet, algorithm, signing.mode(), signing.validity());
+                  document, name(source), keySet, algorithm, signing.mode(), signing.validity())
+              .withNote(signing.note());
       Reply outcome =
           new RawSigning(session, spec, target, evidence.later()).run(request.waitTime());
       return Outcomes.report(

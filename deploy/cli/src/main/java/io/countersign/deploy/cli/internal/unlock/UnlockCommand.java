@@ -4,6 +4,7 @@ import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.unlock.Unlocking;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.NoteOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
@@ -35,6 +36,8 @@ public final class UnlockCommand implements Callable<Integer> {
   @Parameters(paramLabel = "KEY", description = "The key.")
   private String key = "";
 
+  @Mixin private NoteOption note = new NoteOption();
+
   @Option(
       names = "--wait",
       paramLabel = "DURATION",
@@ -47,7 +50,7 @@ public final class UnlockCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (Session session = Session.open(options.existing(), Console::say)) {
       RecordSync.refresh(session);
-      Unlocking.Result result = new Unlocking(session, key).run(wait);
+      Unlocking.Result result = new Unlocking(session, key).run(note.text(), wait);
       int exit = FailureHandler.exit(result.outcome()).code();
       if (options.json()) {
         Console.json(

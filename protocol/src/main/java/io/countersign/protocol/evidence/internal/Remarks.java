@@ -1,0 +1,119 @@
+package io.countersign.protocol.evidence.internal;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Name;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+
+/**
+ * The rules for a requester's note and an approver's comment. Each is one short line that cannot
+ * control a terminal, reorder the text around it, or pad itself so that it wraps like another line.
+ */
+public final class Remarks {
+  /** The maximum length. It keeps every signed object within its own limit. */
+  public static final int MAX_CHARS = 256;
+
+  /** A node that announces this version of records also reads notes and comments. */
+  public static final int READERS = 4;
+
+  /** The code of the refusal while a node reads neither. */
+  public static final String OLDER_NODES = "remark:nodes";
+
+  /** White space, and the Hangul fillers and the Braille pattern that look like it. */
+  private static final Pattern BLANKS =
+      Pattern.compile("[\\s\\p{Z}\\u115f\\u1160\\u3164\\uffa0\\u2800]+");
+
+  /** Invisible marks between two spaces, or a stack of marks that reaches into other lines. */
+  private static final Pattern STRAY_MARKS =
+      Pattern.compile(" [\\p{M}\\p{Cf}]++ |[\\p{M}\\p{Cf}]{9}");
+
+  /** The words with which the releases refuse a later version of a signed object. */
+  private static final Pattern UNREAD =
+      Pattern.compile(
+          "version \\d+, this (build reads up to|program knows) |Unrecognized field .note.");
+
+  private Remarks() {}
+
+  /** Trims typed text, and replaces each run of white space or line breaks with one space. */
+  public static String normalize(String text) {
+    return BLANKS.matcher(text).replaceAll(" ").strip();
+  }
+
+  /**
+   * Returns typed text as it is signed; empty for none.
+   *
+   * @param what {@code note} or {@code comment}
+   * @throws IllegalArgumentException if it is too long or has a forbidden character
+   */
+  public static String typed(String what, String text) {
+    String line = normalize(text);
+    Optional<String> defect = defect(line);
+    if (defect.isPresent()) {
+      throw new IllegalArgumentException("the " + what + " " + defect.get());
+    }
+    return line;
+  }
+
+  /**
+   * Checks the note or comment of a signed object, whose latest version alone has one.
+   *
+   * @throws EvidenceException with the given check name
+   */
+  public static void require(String check, String what, String text, int version, int latest) {
+    int expected = text.isEmpty() ? latest - 1 : latest;
+    if (version != expected) {
+      throw new EvidenceException(
+          check,
+          "version %d, but %s a %s it must be %d"
+              .formatted(version, text.isEmpty() ? "without" : "with", what, expected));
+    }
+    Optional<String> defect = defect(text);
+    if (defect.isPresent()) {
+      throw new EvidenceException(check, "the " + what + " " + defect.get());
+    }
+  }
+
+  private static Optional<String> defect(String text) {
+    if (text.isEmpty()) {
+      return Optional.empty();
+    }
+    // JSON escapes a surrogate pair in 12 bytes, and needs at most 3 for any other character.
+    int length = text.codePoints().map(point -> Character.isBmpCodePoint(point) ? 1 : 4).sum();
+    if (length > MAX_CHARS) {
+      return Optional.of(
+          "has %d characters%s: shorten it to %d"
+              .formatted(
+                  length, length > text.length() ? ", counting an emoji as four" : "", MAX_CHARS));
+    }
+    OptionalInt control = text.codePoints().filter(Name::isControl).findFirst();
+    if (control.isPresent()) {
+      return Optional.of(
+          "has the control character U+%04X: remove it".formatted(control.getAsInt()));
+    }
+    if (STRAY_MARKS.matcher(text).find()) {
+      return Optional.of("has stray combining marks or joiners: remove them");
+    }
+    return text.equals(normalize(text))
+        ? Optional.empty()
+        : Optional.of("may have no white space but single spaces between words");
+  }
+
+  /** Puts a checked text in quotation marks that it cannot close. */
+  public static String quoted(String text) {
+    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+  }
+
+  /** Returns the refusal of a note or comment that these nodes cannot read. */
+  public static EvidenceException unreadableBy(String nodes, String what) {
+    return new EvidenceException(
+        OLDER_NODES,
+        "a %s needs a newer Countersign on %s: upgrade first, or leave the %s out"
+            .formatted(what, nodes, what));
+  }
+
+  /** Tells whether a node refused a call because it does not know the version that was sent. */
+  public static boolean isUnread(RuntimeException refusal) {
+    return UNREAD.matcher(String.valueOf(refusal.getMessage())).find();
+  }
+}
