@@ -177,8 +177,8 @@ public final class Growth {
                 return CatchUp.run(site, site.devices.get(0), grown.records());
               }
             });
-    costs.add(
-        new Cost("a device catches up: waiting for probes", true, waited.toNanos() / 1e6, "ms"));
+    double total = costs.get(costs.size() - 1).value() + waited.toNanos() / 1e6;
+    costs.add(new Cost("the same, plus the wait for probes", true, total, "ms"));
   }
 
   private void auditLog(FixtureRing known) throws IOException {
