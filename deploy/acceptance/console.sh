@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
 # Runs a spec that needs no scenario's ring in real Chromium. Needs Node 20.19 or later, and chromium or $CHROMIUM.
 # With SCREENSHOTS=FOLDER, it keeps a picture of each page that it checks.
+# With FIREFOX=PROGRAM, it uses that Firefox instead.
+# `console.sh deciding` runs web/deciding.spec.js: what the inbox and the sheet tell an approver. It needs no ring.
 # `console.sh demo` runs web/demo.spec.js: `countersign demo --console`, which makes its own ring.
 # `console.sh hostile` runs web/hostile.spec.js: the pages face a mock coordinator that lies. It needs no ring.
 # `console.sh operators` runs web/operators.spec.js: the pages of a crypto service. It needs no ring.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
 web=$root/deploy/acceptance/web
-spec=${1:?name demo, hostile or operators}.spec.js
+spec=${1:?name deciding, demo, hostile or operators}.spec.js
 [[ -d $web/node_modules/playwright-core ]] || npm ci --prefix "$web" --ignore-scripts --no-audit --no-fund
 cd "$work"
 

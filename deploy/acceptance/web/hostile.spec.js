@@ -1,10 +1,10 @@
-// The real pages in Chromium, in front of a mock node and a coordinator that lies. It needs no ring.
+// The real pages in a browser, in front of a mock node and a coordinator that lies. It needs no ring.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { after, afterEach, before, beforeEach, test } from 'node:test';
-import { serve } from './mock-node.js';
-import { MockRing, altered, described, sha256 } from './mock-ring.js';
-import { axe, launch, newPerson, press } from './people.js';
+import { test } from 'node:test';
+import { canApprove, choose, open, page, ring, sees, visit } from './mock-page.js';
+import { altered, described, sha256 } from './mock-ring.js';
+import { axe, press } from './people.js';
 
 // More than 50, so that the inbox and the sheet each hide some at first.
 const AWKWARD = JSON.parse(readFileSync(new URL('../../../protocol/src/test/resources/awkward-strings.json', import.meta.url)));
@@ -15,51 +15,6 @@ const isName = (text) => text && text.length <= 255 && !/[/\p{Cc}\p{Cf}\p{Cs}\p{
 const spelled = (text) => text.replace(HIDDEN, (one) => `U+${one.codePointAt(0).toString(16).toUpperCase().padStart(4, '0')}`);
 const batchOf = (entries) => [JSON.stringify({ v: 1, entries: entries.map(([name, text]) => ({ ...described(name, text), content: '' })) }), { purpose: 'batch' }];
 
-let ring, node, browser, ada, page;
-
-before(async () => {
-  [ring, browser] = await Promise.all([MockRing.create(), launch()]);
-  node = await serve(ring);
-  ada = await newPerson(browser, 'ada');
-  page = ada.page;
-  page.on('dialog', (dialog) => {
-    ada.problems.push(`a script ran: ${dialog.message()}`);
-    dialog.dismiss();
-  });
-  await node.signIn(ada);
-});
-
-beforeEach(() => {
-  ring.requests.clear();
-  ring.received.length = 0;
-  ring.records.length = 2;
-  ring.freeText = null;
-  ring.changed();
-});
-
-afterEach(() => {
-  const strays = ada.requests.splice(0).map((request) => request.url()).filter((url) => !url.startsWith(node.url) || url.includes('stolen'));
-  assert.deepEqual([...ada.problems.splice(0), ...strays], []);
-});
-
-after(async () => {
-  await browser?.close();
-  node?.close();
-});
-
-/** Shows a page afresh, even if it is the current one. */
-async function visit(path) {
-  await page.evaluate((hash) => {
-    history.replaceState(null, '', hash);
-    dispatchEvent(new HashChangeEvent('hashchange'));
-  }, `#/${path}`);
-  await page.locator('.loading').waitFor({ state: 'detached' });
-}
-
-const open = ({ id }) => visit(`request/${id}`);
-const sees = (text) => page.locator('main').getByText(text).first().waitFor();
-const canApprove = async () => (await page.getByRole('button', { name: 'Approve', exact: true }).count()) === 1;
-const choose = (...files) => page.locator('[type=file]').setInputFiles(files.map(([name, text]) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(text) })));
 const pressAll = (name) => page.evaluate((label) => {
   for (let next; (next = [...document.querySelectorAll('main button:not([hidden])')].find((one) => one.textContent === label)); next.click()) {
     next.classList.remove('busy');
@@ -89,10 +44,10 @@ test('awkward strings stay text on the sheet', async () => {
   const asked = ring.ask('<img src=x onerror=alert(1)>', 'text', {}, { kind: 'x509', title: SCRIPT, items, changes, warnings: AWKWARD });
   asked.view.people.declined = AWKWARD.map((reason) => ({ agent: 'ben', lasting: true, reason }));
   await open(asked);
-  for (const place of ['dt', '.card:not(.claim) dd', '.card > .stack > .stack > p', '.changes strong', '.changes .muted', '.notice.warn li', '.claim dd']) {
+  for (const place of ['dt', '.card:not(.claim) dd', '.card > .stack > .stack > p', '.changes strong', '.changes .muted', '.notice.warn li', '.claim dd', '.notice q']) {
     await requireText(place, AWKWARD);
   }
-  assert.equal(await page.locator('h1').textContent(), asked.view.name);
+  assert.equal(await page.locator('h1').textContent(), `Document: sign ${asked.view.name}`);
 
   const lines = AWKWARD.filter((text) => !/[\0\t\n]/.test(text));
   await open(ring.ask('strings.txt', lines.join('\n')));
@@ -135,6 +90,7 @@ const LIES = {
   'the document': ['request:digest', (asked) => (asked.content = Buffer.from('pay 900'))],
   'the listed name': ['request:shown', (asked) => (asked.view.name = 'harmless.txt')],
   'the signed name': ['request:signature', (asked) => (asked.request = altered(asked.request, { name: (asked.view.name = 'harmless.txt') }))],
+  'the note': ['request:signature', (asked) => (asked.request = altered(asked.request, { v: 2, note: 'harmless' }))],
   'the request for another': ['request:id', (asked) => (asked.request = ring.ask('order.txt', 'pay 900').request)],
   'the record': ['ring-record:signature', () => ring.records.push(altered(ring.nextRecord(), { issued: 2e9 }))],
 };
@@ -178,7 +134,8 @@ test('the inbox marks an altered row, and keeps focus and position as requests a
   assert.ok(await row.evaluate((link) => link === document.activeElement));
   assert.ok(Math.abs((await row.boundingBox()).y - y) < 2);
   await page.getByLabel('Filter the requests').fill('LATE release');
-  assert.deepEqual(await page.locator('.subject strong').allTextContents(), ['late.txt']);
+  await sees('Document: sign late.txt');
+  assert.deepEqual(await page.locator('.subject strong').allTextContents(), ['Document: sign late.txt']);
 });
 
 test('a digest alone is approved only after a matching file, or the typed digest if it has no size', async () => {

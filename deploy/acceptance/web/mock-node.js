@@ -55,6 +55,7 @@ export async function serve(ring) {
     '/api/store': (body) => sealed(ring, NODE, body, store),
     [`/api/host/${COORDINATOR}`]: (body) => sealed(ring, COORDINATOR, body, (target, posted) => ring.answer(target, posted)),
     '/api/review': (body) => ring.review(JSON.parse(body)),
+    '/api/evidence': () => ring.report,
     '/api/history': () => ring.history(),
   };
   const server = createServer(async (request, response) => {
@@ -72,9 +73,10 @@ export async function serve(ring) {
   return {
     url,
     close: () => server.close().closeAllConnections(),
-    async signIn({ page }, hash = '') {
+    async signIn({ page }, hash = '', look = () => {}) {
       await page.goto(url + hash);
       await page.getByLabel('Name').fill('ada');
+      await look();
       await page.getByLabel('Six-digit code').fill('000000');
       await press(page, 'Continue');
       await page.getByLabel('Pass phrase').fill(ring.passPhrase);

@@ -17,11 +17,12 @@ export const spki = ({ publicKey }) => publicKey.export({ type: 'spki', format: 
 export const payloadOf = (text) => JSON.parse(Buffer.from(text.split('.')[1], 'base64url'));
 const now = () => Math.floor(Date.now() / 1000);
 const encoded = (value) => Buffer.from(JSON.stringify(value)).toString('base64url');
+const serialOf = (pair) => sha256(Buffer.from(spki(pair), 'hex')).slice(0, 32);
 const idOf = (payload) => sha256(JSON.stringify(payload));
 
 function jws(pair, type, payload) {
   const alg = pair.publicKey.asymmetricKeyType === 'rsa' ? 'RS256' : 'ES256';
-  const input = `${encoded({ alg, kid: sha256(Buffer.from(spki(pair), 'hex')).slice(0, 32), typ: `countersign-${type}+jws` })}.${encoded(payload)}`;
+  const input = `${encoded({ alg, kid: serialOf(pair), typ: `countersign-${type}+jws` })}.${encoded(payload)}`;
   return `${input}.${sign('sha256', Buffer.from(input), { key: pair.privateKey, dsaEncoding: 'ieee-p1363' }).toString('base64url')}`;
 }
 
@@ -35,10 +36,16 @@ export class MockRing {
   passPhrase = 'tulip anvil harbour seventeen';
   admin = generateKeyPairSync('rsa', { modulusLength: 2048 });
   parties = Object.fromEntries([...DEVICES, COORDINATOR, NODE, 'build'].map((name) => [name, generateKeyPairSync('ec', { namedCurve: 'P-256' })]));
-  /** By id: `view`, `request`, `content` and `review`. A test may change each. */
+  /** By id: `view`, `request`, `content`, `chains` and `review`. A test may change each. */
   requests = new Map();
   /** The payloads of the approvals and dissents that arrived. */
   received = [];
+  /** The files that the page sent to be compared. */
+  copies = [];
+  /** As the coordinator lists them. */
+  delegations = [];
+  /** The node's answer to any evidence. */
+  report = null;
   /** Fills the overview's fields of free text, if set. */
   freeText = null;
   #changes = new EventEmitter().setMaxListeners(0);
@@ -49,7 +56,7 @@ export class MockRing {
     const ring = new MockRing();
     const role = (name) => ({ [COORDINATOR]: 'coordinator', [NODE]: 'agents', build: 'requester' })[name] ?? 'device';
     const modulus = Buffer.from(ring.admin.publicKey.export({ format: 'jwk' }).n, 'base64url').toString('hex');
-    const keys = [['swa', 'admin'], ['release', 'document,x509']].map(([name, purpose]) => ({
+    const keys = [['swa', 'admin'], ['release', 'document,x509,crl']].map(([name, purpose]) => ({
       record: jws(ring.admin, 'key', {
         v: 1, name, version: 1, purpose, threshold: 3, families: {}, algorithms: { parallel: [ALG] }, quorums: {}, digestOnly: true, imported: false,
         devices: DEVICES.map((device, index) => ({ index, name: device, serial: '', identity: '' })),
@@ -99,12 +106,22 @@ export class MockRing {
     const id = idOf(payload);
     const view = {
       id, name, key, algorithm: ALG, digest, size, requester, state: 'collecting', missing: 'waits for ada', culprits: [], reason: '',
-      people: { have: 1, need: 2, approved: ['ben'], declined: [] }, accepted: notBefore, notAfter, ended: 0,
+      people: { have: 1, need: 2, text: 'people 1 of 2 (needs: ada)', approved: ['ben'], declined: [] },
+      devices: { have: 4, need: 3 }, accepted: notBefore, notAfter, ended: 0,
     };
-    const asked = { id, view, request: jws(this.parties.build, 'request', payload), content: Buffer.from(text), review };
+    const asked = { id, view, request: jws(this.parties.build, 'request', payload), content: Buffer.from(text), chains: {}, review };
     this.requests.set(id, asked);
     this.changed();
     return asked;
+  }
+
+  /** Adds ben's signed approval, with a comment. */
+  comment(asked, comment) {
+    const { digest, key, purpose, notAfter } = payloadOf(asked.request);
+    asked.chains = Object.fromEntries(DEVICES.map((device) => [device, [jws(this.admin, 'approval', {
+      v: 3, request: asked.id, device, deviceSerial: serialOf(this.parties[device]), digest, key, purpose, agent: 'ben',
+      issued: now(), expires: notAfter, kind: 'person', after: '', via: { certificate: '', statements: [] }, comment,
+    })]]));
   }
 
   changed() {
@@ -116,9 +133,11 @@ export class MockRing {
     return [...this.requests.values()].map(({ view }) => view).reverse();
   }
 
-  review({ request, entry }) {
-    const { review } = this.requests.get(idOf(payloadOf(request)));
-    return { kind: 'text', title: 'text', changes: [], items: [], cut: false, warnings: [], ...(entry === undefined && review) };
+  review({ request, entry, copy }) {
+    const { review } = this.requests.get(idOf(payloadOf(request))) ?? {};
+    const headline = { kind: 'Document', sentence: `sign ${payloadOf(request).name}` };
+    if (copy) this.copies.push(Buffer.from(copy, 'base64url'));
+    return { kind: 'text', title: 'text', headline, changes: [], items: [], cut: false, warnings: [], ...(entry === undefined && review) };
   }
 
   history() {
@@ -132,7 +151,7 @@ export class MockRing {
     const [, , area, id, part] = pathname.split('/');
     if (area === 'challenge') return { challenge: '0'.repeat(32) };
     if (area === 'records') return this.records[id] && { record: this.records[id] };
-    if (id === 'delegations' || id === 'rehearsal') return { delegations: [], questions: [] };
+    if (id === 'delegations' || id === 'rehearsal') return { delegations: this.delegations, questions: [] };
     if (searchParams.has('wait') && (id || searchParams.get('since') === String(this.#version))) {
       await Promise.race([once(this.#changes, 'change'), sleep(2000, null, { ref: false })]);
     }
@@ -140,7 +159,9 @@ export class MockRing {
     const asked = this.requests.get(id);
     if (part === 'content') return asked?.content;
     if (evidence) this.#take(asked.view.people, evidence.split(' ').map(payloadOf));
-    return asked && { view: asked.view, request: asked.request };
+    if (part === 'approval') for (const text of evidence.split(' ')) (asked.chains[payloadOf(text).device] ??= []).push(text);
+    if (part === 'dissent') asked.chains = {};
+    return asked && { view: asked.view, request: asked.request, chains: asked.chains };
   }
 
   #take(people, words) {

@@ -4,12 +4,13 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import axeCore from 'axe-core';
-import { chromium } from 'playwright-core';
+import { chromium, firefox } from 'playwright-core';
 
 const STEP_MS = 30_000;
 
-/** Starts $CHROMIUM, or the chromium on the PATH. */
+/** Starts $FIREFOX over WebDriver BiDi, or $CHROMIUM, or the chromium on the PATH. */
 export function launch(...options) {
+  if (process.env.FIREFOX) return firefox.launch({ channel: 'moz-firefox', executablePath: process.env.FIREFOX });
   const onPath = process.env.PATH.split(delimiter).map((folder) => join(folder, 'chromium'));
   const executablePath = process.env.CHROMIUM ?? onPath.find(existsSync);
   if (!executablePath) throw new Error('no browser: install chromium, or set CHROMIUM');

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { run, start, stopAll } from './commands.js';
 import { axe, decide, enrol, launch, newPerson, openRequest, signIn, signOut } from './people.js';
 import { detector, stored, watchSecrets } from './secrets.js';
-import { approved, ask, at, finish, machines, on } from './team.js';
+import { approved, ask, at, finish, machines, on, saveAccount } from './team.js';
 
 const RELEASE = 'SHA256SUMS';
 const UNWANTED = 'install.sh';
@@ -57,8 +57,8 @@ async function approveRecord(people) {
   const change = ['admin', 'key-settings', 'main', '--veto', '--yes'];
   await ask(...change);
   for (const person of people) {
-    await openRequest(person, 'Key swa');
-    await person.page.getByText(/veto/).first().waitFor();
+    await openRequest(person, 'Ring change: ');
+    await person.page.locator('.changes').getByText(/veto/).first().waitFor();
     if (person === people[0]) await look(person, 'record');
     await decide(person);
   }
@@ -174,6 +174,7 @@ try {
   await readPages(uma);
   await leavesNoSecret(people);
   assert.deepEqual(findings, []);
+  saveAccount(yuri);
   say('no pass phrase or clear key in the requests or on disk, nothing in browser storage, no finding of axe-core');
 } catch (error) {
   for (const { name, page, problems } of people) console.error(`The page of ${name}:`, await page.locator('body').innerText(), problems);

@@ -1,5 +1,6 @@
 // The ring of scenarios/people.sh, as the specs reach it: its machines, and the people who approve at terminals.
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run, start } from './commands.js';
 
@@ -15,6 +16,15 @@ export function at(name) {
   const file = (end) => join(process.env.WORK, 'people', end);
   return ['--home', file(name), '--card', file(`${name}.card`), '--pin-file', file(`${name}.pin`), '--connection', file('ring.connection')];
 }
+
+const accountFile = (name) => join(process.env.WORK, 'people', `${name}.console.json`);
+
+/** Keeps what a person with an authenticator app needs to sign in during a later step. */
+export function saveAccount({ name, url, passPhrase, secret, step }) {
+  writeFileSync(accountFile(name), JSON.stringify({ url, passPhrase, secret, step }));
+}
+
+export const savedAccount = (name) => JSON.parse(readFileSync(accountFile(name)));
 
 /** Runs a requester's command that must wait for people. */
 export async function ask(...words) {

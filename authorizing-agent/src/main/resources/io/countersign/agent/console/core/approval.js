@@ -4,13 +4,14 @@ import { verifyVia } from './delegation.js';
 import { CheckFailed, allow, check } from './errors.js';
 import { readVersioned } from './json.js';
 import { parseJws, signJws, verifyJws } from './jws.js';
-import { hasControls } from './request.js';
+import { hasControls, requireRemark } from './request.js';
 import { CLOCK_SKEW, cardEnd, entitlements, serves } from './rights.js';
 
 /** @import {Card} from './jws.js' */
 /** @import {Signed} from './request.js' */
 /** @import {Agent, Ring} from './ring.js' */
 /** @typedef {{certificate: string, statements: string[]}} Via */
+/** @typedef {{author: string, text: string}} Comment */
 /** @typedef {{at: Agent, after: string, follows: string[]}} Step an approval that a device lacks */
 
 const CHAIN = 'approval:chain';
@@ -27,11 +28,12 @@ const subject = (ring, { id, request: { digest, key, purpose } }, device) =>
 
 /**
  * @param {Ring} ring @param {Signed} signed @param {string} device @param {string} text @param {number} now
- * @returns {Promise<{agent: string, names: string[], after: string, link: string}>}
+ * @returns {Promise<{agent: string, names: string[], after: string, link: string, comments: Comment[]}>}
  */
 async function verifyApproval(ring, signed, device, text, now) {
   const jws = parseJws(text, 'approval', 24 << 10);
-  const approval = readVersioned('approval', jws.payload, { 1: V1, 2: V2 });
+  const approval = readVersioned('approval', jws.payload, { 1: V1, 2: V2, 3: { ...V2, comment: String } });
+  requireRemark('approval', approval.comment);
   const { agent, issued, expires, after = '', via = IN_PERSON, kind = ring.kind(agent) } = approval;
   const fits = Object.entries(subject(ring, signed, device)).every(([field, value]) => approval[field] === value);
   check(fits, 'approval:request', 'it is for another request or device');
@@ -39,11 +41,33 @@ async function verifyApproval(ring, signed, device, text, now) {
   check(at && kind === ring.kind(agent), 'approval:agent', `${agent} does not approve at ${device}`);
   const delegated = via.certificate || via.statements.length;
   check(delegated || !ring.policy.delegations.roles.some((role) => role.name === agent), 'delegation:holder', 'it names no holder');
-  const { names, signer } = delegated ? await verifyVia(ring, via, agent, 'approve', signed, now) : { names: [], signer: at };
+  const { names, signer, comments } = delegated
+    ? await verifyVia(ring, via, agent, 'approve', signed, now)
+    : { names: [], signer: at, comments: [] };
   await verifyJws(jws, signer.key, 'approval:signature');
   // The coordinator drops an approval before it lapses, so only this computer's clock is in question.
   check(now >= issued - CLOCK_SKEW && now <= expires, 'approval:expired', "it is not valid by this computer's clock");
-  return { agent, names: [agent, ...names], after, link: hex(await sha256(utf8(text))) };
+  const own = approval.comment ? [{ author: signer.name, text: approval.comment }] : [];
+  return { agent, names: [agent, ...names], after, link: hex(await sha256(utf8(text))), comments: [...own, ...comments] };
+}
+
+/**
+ * Returns the comments of the valid approvals, each once.
+ * @param {Ring} ring @param {Signed} signed @param {Record<string, string[]>} chains unverified @param {number} now
+ */
+export async function verifiedComments(ring, signed, chains, now) {
+  /** @type {Map<string, Comment>} */
+  const found = new Map();
+  for (const [device, texts] of Object.entries(chains)) {
+    for (const text of texts) {
+      try {
+        for (const one of (await verifyApproval(ring, signed, device, text, now)).comments) found.set(JSON.stringify(one), one);
+      } catch (e) {
+        if (!(e instanceof CheckFailed)) throw e;
+      }
+    }
+  }
+  return [...found.values()];
 }
 
 /**
@@ -93,12 +117,12 @@ export async function steps(ring, signed, entitled, chains, people, now) {
 
 /**
  * @param {Ring} ring @param {Card} card @param {Signed} signed @param {Step} step
- * @param {{now: number, validFor?: number, via?: Via}} terms
+ * @param {{now: number, validFor?: number, via?: Via, comment?: string}} terms
  */
-export function signApproval(ring, card, signed, { at, after }, { now, validFor = Infinity, via = IN_PERSON }) {
+export function signApproval(ring, card, signed, { at, after }, { now, validFor = Infinity, via = IN_PERSON, comment }) {
   const expires = Math.min(signed.request.notAfter, cardEnd(at, signed.request), now + Math.floor(validFor));
   const stated = { ...subject(ring, signed, at.device), agent: at.name, issued: now, expires };
-  return signJws(card, 'approval', { v: 2, ...stated, kind: ring.kind(at.name), after, via });
+  return signJws(card, 'approval', { v: comment ? 3 : 2, ...stated, kind: ring.kind(at.name), after, via, comment });
 }
 
 /** @param {string} act `refuse` or `withdraw` @param {string} reason */

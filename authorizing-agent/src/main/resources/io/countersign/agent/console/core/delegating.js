@@ -83,7 +83,7 @@ export async function inboxFor(me, principal, id) {
   const names = [me.card.name];
   return new Inbox(me.calls, terms?.kind === 'plain'
     ? { principal, names, plain: true, via: { certificate: terms.text, statements: [] } }
-    : { principal, names, decide: (act, opened, options) => atDesk(me, principal, terms?.id ?? '', act, opened, options) });
+    : { principal, names, need: terms?.need, decide: (act, opened, options) => atDesk(me, principal, terms?.id ?? '', act, opened, options) });
 }
 
 /**
@@ -119,13 +119,13 @@ async function authority(me, principal, request) {
  * Sends the person's statement to the node that holds the principal's key. A node that is down may be that one.
  * @param {Person} me @param {string} principal @param {string} certificate its id; empty for a role
  * @param {string} act @param {import('./inbox.js').Fetched} opened
- * @param {{validFor?: number, reason?: string, offers?: Record<string, string>}} options
+ * @param {{validFor?: number, reason?: string, comment?: string, offers?: Record<string, string>}} options
  */
 async function atDesk(me, principal, certificate, act, opened, options) {
   const { ring, card } = me;
   const { id, text, request: { digest, key, notAfter }, chains, content } = opened;
-  const { validFor = notAfter - now(), reason = '', offers = {} } = options;
-  const said = { v: 1, agent: card.name, act, principal, certificate, request: id, digest, key, issued: now() };
+  const { validFor = notAfter - now(), reason = '', offers = {}, comment } = options;
+  const said = { v: comment ? 2 : 1, agent: card.name, act, principal, certificate, request: id, digest, key, issued: now(), comment };
   const call = {
     statement: await signJws(card, 'delegate-statement', said),
     matter: { request: text, content: act === 'approve' && content ? base64(content) : '', chains, offers, validFor, reason },

@@ -3,6 +3,7 @@ import { equal, hex, isHex, sha256 } from './bytes.js';
 import { allow, check } from './errors.js';
 import { readVersioned, writeJson } from './json.js';
 import { parseJws, verifyJws } from './jws.js';
+import { requireRemark } from './request.js';
 import { CLOCK_SKEW, cardEnd } from './rights.js';
 import { ADMIN_KEY } from './ring.js';
 
@@ -114,7 +115,7 @@ export function requireAuthority(ring, principal, terms, signers, request, now) 
  * Verifies the proof, inside an approval or dissent, that others decided in the principal's name.
  * @param {Ring} ring @param {{certificate: string, statements: string[]}} via not empty
  * @param {string} principal @param {string} act @param {Signed} signed @param {number} now in seconds
- * @returns the people who decided, and the approver whose card must have signed the carrier
+ * @returns the people who decided, their comments, and the approver whose card must have signed the carrier
  */
 export async function verifyVia(ring, { certificate, statements }, principal, act, { id, request }, now) {
   check(ring.version >= 3, 'delegation', 'it needs a ring record of version 3');
@@ -122,17 +123,20 @@ export async function verifyVia(ring, { certificate, statements }, principal, ac
   const plain = terms?.kind === 'plain';
   check(statements.length === (plain ? 0 : terms?.need ?? 1), 'delegation:need', `the wrong number of people signed for ${principal}`);
   const signers = plain ? terms.delegates : [];
+  const comments = [];
   for (const text of statements) {
     const jws = parseJws(text, 'delegate-statement', 3072);
-    const said = readVersioned('delegation', jws.payload, { 1: STATEMENT });
+    const said = readVersioned('delegation', jws.payload, { 1: STATEMENT, 2: { ...STATEMENT, comment: String } });
+    requireRemark('delegation', said.comment);
     await verifyJws(jws, person(ring, said.agent, jws.kid).key, 'delegation:signature');
     check(said.act === act && said.principal === principal && said.certificate === (terms?.id ?? '') &&
       said.request === id && said.digest === request.digest && said.key === request.key && said.issued <= now + CLOCK_SKEW,
     'delegation:statement', `the statement of ${said.agent} is for another request or act, or dated in the future`);
     signers.push({ name: said.agent, serial: jws.kid });
+    if (said.comment) comments.push({ author: said.agent, text: said.comment });
   }
   requireAuthority(ring, principal, terms, signers, request, now);
   const signer = ring.agent(plain ? signers[0].name : principal);
   check(signer, 'delegation:person', `${principal} is not an approver of this ring`);
-  return { names: signers.map((one) => one.name), signer };
+  return { names: signers.map((one) => one.name), signer, comments };
 }

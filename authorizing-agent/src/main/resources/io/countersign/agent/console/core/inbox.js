@@ -1,10 +1,10 @@
 // A person's inbox. Everything that a decision rests on is verified here before the card signs.
-import { requireReason, signApproval, signDissent, steps } from './approval.js';
+import { requireReason, signApproval, signDissent, steps, verifiedComments } from './approval.js';
 import { isHex } from './bytes.js';
 import { pause } from './calls.js';
 import { CallFailed, CheckFailed, NotAllowed, allow, check } from './errors.js';
 import { shaped } from './json.js';
-import { requireDescribed, verifyContent, verifyRequest } from './request.js';
+import { normalizeRemark, requireDescribed, requireRemark, verifyContent, verifyRequest } from './request.js';
 import { entitlements, requireMayAct, requireSignable } from './rights.js';
 import { unlockAnswers } from './unlock.js';
 
@@ -37,8 +37,9 @@ import { unlockAnswers } from './unlock.js';
  * @property {string} principal
  * @property {Via} [via]
  * @property {string[]} [names] the delegates who sign
+ * @property {number} [need] how many delegates must sign
  * @property {boolean} [plain]
- * @property {(act: string, opened: Fetched, terms: {validFor?: number, reason: string,
+ * @property {(act: string, opened: Fetched, terms: {validFor?: number, reason: string, comment?: string,
  *   offers: Record<string, string>}) => Promise<Decision>} [decide] has a node sign, in place of the card
  */
 
@@ -74,6 +75,8 @@ export class Inbox {
     this.ring = calls.ring;
     this.card = calls.card;
     this.principal = acting?.principal ?? calls.card.name;
+    /** How many people must decide together in the principal's name. */
+    this.together = acting?.need ?? 1;
     this.#acting = acting;
     this.#clock = clock;
   }
@@ -133,11 +136,21 @@ export class Inbox {
     return { ...signed, view, chains: shaped('api', chains, { '*': [String] }), offers: shaped('api', offers, { '*': String }) };
   }
 
+  /** Fetches and verifies the document. @param {Asked} asked @returns {Promise<Fetched>} */
+  async fetch(asked) {
+    const content = asked.request.form === 'content' ? await this.calls.find(this.#target(`/${asked.id}/content`)) : null;
+    return { ...asked, content, batch: null, grant: null, ...(content && (await verifyContent(asked.request, content))) };
+  }
+
+  /** @param {Asked} asked */
+  comments(asked) {
+    return verifiedComments(this.ring, asked, asked.chains, this.#now());
+  }
+
   /** Also verifies the newest records, the document and earlier approvals. @param {string} id @returns {Promise<Opened>} */
   async open(id) {
     const asked = await this.#latest(id);
-    const content = asked.request.form === 'content' ? await this.calls.find(this.#target(`/${id}/content`)) : null;
-    const fetched = { ...asked, content, batch: null, grant: null, ...(content && (await verifyContent(asked.request, content))) };
+    const fetched = await this.fetch(asked);
     const approved = asked.view.people.approved.includes(this.principal);
     try {
       const plan = await this.#plan(fetched);
@@ -154,15 +167,17 @@ export class Inbox {
    * Signs one approval for each device that lacks it. If only a digest was sent, the caller must first have the
    * person confirm it, for example with `isDocument`.
    * @param {Opened} opened as shown to the person
-   * @param {{validFor?: number, onProgress?: (fraction: number) => void}} [options] `validFor` is in seconds
+   * @param {{validFor?: number, comment?: string, onProgress?: (fraction: number) => void}} [options] `validFor` is in seconds
    * @returns {Promise<Outcome>}
    */
-  async approve(opened, { validFor, onProgress } = {}) {
+  async approve(opened, { validFor, comment: typed = '', onProgress } = {}) {
+    const comment = normalizeRemark(typed) || undefined;
+    requireRemark('approval', comment);
     allow(validFor === undefined || validFor >= 60, 'approval:expired', 'An approval must be valid for at least a minute.');
     for (let tries = 1; ; tries++) {
       // The id is the hash of the request, so only its state can differ from what was shown.
       const fresh = { ...opened, ...(await this.#latest(opened.id)) };
-      const decision = await this.#approvals(fresh, validFor, onProgress);
+      const decision = await this.#approvals(fresh, { validFor, comment }, onProgress);
       try {
         return await this.#submit(fresh, 'approval', decision);
       } catch (e) {
@@ -171,7 +186,7 @@ export class Inbox {
     }
   }
 
-  /** A refusal is final. @param {Fetched} opened @param {string} reason */
+  /** The person cannot take a refusal back. @param {Fetched} opened @param {string} reason */
   refuse(opened, reason) {
     return this.#dissent(opened, 'refuse', reason.trim());
   }
@@ -202,16 +217,17 @@ export class Inbox {
   }
 
   /**
-   * @param {Fetched} fetched @param {number} [validFor] @param {(fraction: number) => void} [onProgress]
+   * @param {Fetched} fetched @param {{validFor?: number, comment?: string}} terms
+   * @param {(fraction: number) => void} [onProgress]
    * @returns {Promise<Decision>}
    */
-  async #approvals(fetched, validFor, onProgress) {
+  async #approvals(fetched, terms, onProgress) {
     const { ring, card } = this;
     const { id, request, offers } = fetched;
     const { lacking, devices, now } = await this.#plan(fetched);
     const acting = this.#acting;
-    if (acting?.decide) return acting.decide('approve', fetched, { validFor, reason: '', offers });
-    const approvals = await Promise.all(lacking.map((step) => signApproval(ring, card, fetched, step, { now, validFor, via: acting?.via })));
+    if (acting?.decide) return acting.decide('approve', fetched, { ...terms, reason: '', offers });
+    const approvals = await Promise.all(lacking.map((step) => signApproval(ring, card, fetched, step, { ...terms, now, via: acting?.via })));
     if (acting?.plain) {
       const notes = Object.keys(offers).length ? ['A plain delegation cannot unlock a share, so others must. Your approval counts.'] : [];
       return { words: approvals, notes };

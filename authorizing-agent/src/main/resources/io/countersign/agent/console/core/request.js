@@ -12,8 +12,9 @@ import { ADMIN_KEY } from './ring.js';
 /**
  * @typedef {{name: string, purpose: string, alg: string, size: number, digest: string}} Document
  * @typedef {Document & {key: string, mode: string, form: string, requester: string, notBefore: number,
- *   notAfter: number, nonce: string}} Request the signed payload
- * @typedef {{id: string, text: string, request: Request}} Signed
+ *   notAfter: number, nonce: string, note?: string}} Request the signed payload
+ * @typedef {{id: string, text: string, request: Request, job?: Record<string, string>}} Signed
+ *   `job` has a CI job's verified claims, by label
  * @typedef {Document & {content: Bytes | null}} BatchEntry
  * @typedef {{key: string, requester: string, purposes: string[], notBefore: number, notAfter: number,
  *   count: number}} Grant
@@ -36,6 +37,19 @@ const LAST_SECOND = 253_402_300_799;
 /** Returns true if the text has a character that could hide or reorder others. @param {string} text */
 export const hasControls = (text) => /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u.test(text.replace(/[\u200c\u200d]/g, ' '));
 
+export const LONGEST_REMARK = 256;
+
+/** Trims a note or comment, and folds its white space. @param {string} text */
+export const normalizeRemark = (text) => text.replace(/\s+/g, ' ').trim();
+
+/** Checks a note or comment, if there is one. @param {string} code @param {string | undefined} text */
+export function requireRemark(code, text) {
+  if (text === undefined) return;
+  const length = text.replace(/[\u{10000}-\u{10ffff}]/gu, 'four').length;
+  const plain = length <= LONGEST_REMARK && !hasControls(text) && !/^$|^ | $| {2}/.test(text);
+  check(plain, code, `a note or comment is one line of 1 to ${LONGEST_REMARK} characters, none of them invisible; an emoji counts as four`);
+}
+
 /** @param {string} code @param {Document} document @param {boolean} enclosed */
 function requireDocumentForm(code, { name, alg, size, digest }, enclosed) {
   check(/^RSASSA-(PKCS1-v1_5|PSS)-SHA(256|384|512)$/.test(alg), code, 'the algorithm is unknown');
@@ -56,7 +70,8 @@ export const isAutomatic = (ring, { key, purpose, name, requester }) =>
 export async function verifyRequest(ring, id, text) {
   const jws = parseJws(text, 'request', 8192);
   /** @type {Request} */
-  const request = readVersioned('request', jws.payload, { 1: REQUEST });
+  const request = readVersioned('request', jws.payload, { 1: REQUEST, 2: { ...REQUEST, note: String } });
+  requireRemark('request', request.note);
   const { key, purpose, mode, form, notBefore, notAfter } = request;
   requireDocumentForm('request', request, form === 'content');
   const known = ['parallel', 'serial', 'any'].includes(mode) && ['content', 'digest'].includes(form);

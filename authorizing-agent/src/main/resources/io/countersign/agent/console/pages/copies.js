@@ -1,28 +1,31 @@
-// Compares a request with the approver's own files, which are read in this page and sent nowhere.
-import { fromBase64url, fromUtf8 } from '../core/bytes.js';
+// Compares a request with the approver's own files. They are read in this page; only a CSR is sent to the server.
+import { fromBase64url, fromUtf8, hex, utf8 } from '../core/bytes.js';
 import { hashFile, isDocument } from '../core/digest.js';
 import { readJson } from '../core/json.js';
 import { fill, h, safeText } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { badge, button, card, errorNotice, field, notice } from '../ui/parts.js';
+import { decoded, warningList } from './document.js';
 
 /** @import {BatchEntry, Request} from '../core/request.js' */
 /** @typedef {'none' | 'matches' | 'differs'} Match */
 /** @typedef {{match: Match, message: Node}} Result */
 /** @typedef {(files: File[], watch: import('../core/digest.js').Watch) => Promise<Result>} Compare */
 
+const LARGEST_CSR = 64 << 10;
+
 /**
  * Makes the card that takes files, whether chosen or dropped anywhere on the page.
- * @param {{compare: Compare, several: boolean, spoken: Request | null, onMatch: (match: Match) => void, signal: AbortSignal}} options
+ * @param {{compare: Compare, several: boolean, csr: boolean, spoken: Request | null, onMatch: (match: Match) => void, signal: AbortSignal}} options
  *   `spoken` is a request whose digest may be typed instead
  */
-export function copiesCard({ compare, several, spoken, onMatch, signal }) {
+export function copiesCard({ compare, several, csr, spoken, onMatch, signal }) {
   const result = h('div', { class: 'stack', 'aria-live': 'polite' });
   /** @type {HTMLInputElement} */
   const input = h('input', { type: 'file', class: 'sr-only', multiple: several, onchange: () => take([...(input.files ?? [])]) });
   const zone = h('label', { class: 'drop' }, input,
     h('span', {}, h('strong', {}, several ? 'Choose your copies' : 'Choose your copy'), several ? ' or drop them here' : ' or drop it here'),
-    h('span', { class: 'muted small' }, 'Files stay on this device.'));
+    h('span', { class: 'muted small' }, csr ? 'A certificate request (CSR) is sent to this server. Other files stay on this device.' : 'Files stay on this device.'));
   let turn = new AbortController();
 
   /** @param {{match: Match, message: Node | null}} outcome */
@@ -88,6 +91,38 @@ export function oneCopy(request, indirect, found) {
       ? [' The request signs a file in a signature format, which this page cannot compare. Check the hash above, or use ', h('code', {}, 'countersign approve --document FILE'), '.']
       : ' Ask the requester why, before you decide.';
     return { match: 'differs', message: notice('bad', 'This is not the document', safeText(file.name), ' has another digest.', hint) };
+  };
+}
+
+/**
+ * Returns the CSR in a file, or null. A private key that was chosen by mistake, or shares the file, must not leave the page.
+ * @param {File} file
+ */
+async function csrIn(file) {
+  if (file.size > LARGEST_CSR) return null;
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const pem = /-----BEGIN (NEW )?CERTIFICATE REQUEST-----[^-]+-----END (NEW )?CERTIFICATE REQUEST-----/.exec(decoded(bytes) ?? '');
+  if (pem) return utf8(`${pem[0]}\n`);
+  // In DER, two sequences open, and the version 0 and the subject follow.
+  return /^(30([0-7].|81..|82....)){2}02010030/.test(hex(bytes.subarray(0, 12))) ? bytes : null;
+}
+
+/**
+ * Compares a certificate with the CSR that asked for it.
+ * @param {(csr: Uint8Array) => Promise<{matches: boolean, differences: string[]}>} judge
+ * @param {Compare} otherwise for any other file
+ * @returns {Compare}
+ */
+export function csrCopy(judge, otherwise) {
+  return async ([file], watch) => {
+    const csr = await csrIn(file);
+    if (!csr) return otherwise([file], watch);
+    const { matches, differences } = await judge(csr);
+    if (!matches) {
+      return { match: 'differs', message: notice('bad', 'The certificate is not for this CSR', safeText(file.name), ' has another key, or is not valid. Ask the requester why, before you decide.') };
+    }
+    const verdict = notice(differences.length ? 'info' : 'ok', 'The certificate is for the key of this CSR', safeText(file.name));
+    return { match: 'matches', message: h('div', { class: 'stack' }, verdict, warningList(differences)) };
   };
 }
 

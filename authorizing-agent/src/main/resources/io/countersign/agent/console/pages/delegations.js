@@ -9,7 +9,7 @@ import { badge, button, card, dialog, empty, facts, field, form, pageHead, table
 /** @import {Visit} from './routes.js' */
 
 /** @type {Record<string, [string, import('../ui/parts.js').Tone]>} */
-const STATES = { active: ['Active', 'ok'], pending: ['Not started', 'info'], revoked: ['Revoked', 'neutral'] };
+const STATES = { active: ['Active', 'ok'], pending: ['Not started', 'info'], 'used-up': ['Used up', 'neutral'], revoked: ['Revoked', 'neutral'] };
 
 /** @param {string[]} keys */
 const covered = (keys) => safeText(keys.join(', ') || 'All except the admin key');

@@ -1,17 +1,19 @@
 // Shows what a request would sign. Text, batches and grants are read in this page; the node describes the other kinds.
 import { base64url, fromBase64 } from '../core/bytes.js';
-import { CallFailed } from '../core/errors.js';
+import { readJson } from '../core/json.js';
 import { dateTime, fill, h, safeText, size } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { badge, button, errorNotice, facts, notice } from '../ui/parts.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
-/** @import {Opened} from '../core/inbox.js' */
-/** @import {BatchEntry, Grant} from '../core/request.js' */
+/** @import {BatchEntry, Grant, Signed} from '../core/request.js' */
 /** @import {Session} from '../core/session.js' */
 /** @typedef {{action: string, text: string, details: string[]}} Change */
-/** @typedef {{type: string, label: string, text: string}} Item */
-/** @typedef {{kind: string, title: string, changes: Change[], items: Item[], cut: boolean, warnings: string[], attachments?: string[]}} Review */
+/** @typedef {{type: string, label: string, text: string, detail?: boolean}} Item */
+/**
+ * @typedef {{kind: string, title: string, headline: {kind: string, sentence: string}, changes: Change[], items: Item[],
+ *   cut: boolean, warnings: string[], attachments?: string[], copyMatches?: boolean}} Review
+ */
 
 const FIRST_LINES = 40;
 const FIRST_CHARS = 8000;
@@ -27,6 +29,9 @@ export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 /** @param {number} bytes */
 export const sizeOf = (bytes) => (bytes < 0 ? 'size unknown' : size(bytes));
 
+/** @param {Review} described */
+export const headlineOf = ({ headline }) => `${headline.kind}: ${headline.sentence}`;
+
 /** @param {string[]} warnings */
 export function warningList(warnings) {
   return warnings.length > 0 && notice('warn', warnings.length === 1 ? 'Warning' : `${warnings.length} warnings`,
@@ -36,25 +41,23 @@ export function warningList(warnings) {
 /**
  * Has the node describe a verified document, with the code of the terminal's sheet.
  * @param {Session} session
- * @param {Opened} opened
- * @param {Bytes} content
- * @param {{full?: boolean, entry?: number}} [options]
+ * @param {Signed} signed
+ * @param {Bytes | null} content without it, only the headline is of use
+ * @param {{full?: boolean, entry?: number, copy?: string}} [options]
  * @returns {Promise<Review>}
  */
 export async function review(session, { id, text, request }, content, options = {}) {
-  /** @type {string | undefined} */
-  let previous;
-  if (request.purpose === 'crl') {
-    try {
-      previous = base64url(fromBase64((await session.calls.json(`/v1/inbox/${id}/crl`)).crl));
-    } catch (error) {
-      if (!(error instanceof CallFailed && error.status === 404)) throw error;
-    }
-  }
-  const body = { request: text, content: base64url(content), ...options };
+  /** @param {string} part */
+  const crlPart = async (part) => {
+    const answer = content && request.purpose === 'crl' && await session.calls.find(`/v1/inbox/${id}/${part}`);
+    return answer ? readJson('api', answer) : {};
+  };
+  const [{ crl }, { certificates }] = await Promise.all([crlPart('crl'), crlPart('revoked')]);
+  const previous = crl && base64url(fromBase64(crl));
+  const body = { request: text, content: content ? base64url(content) : undefined, ...options };
   /** @type {Review} */
-  let described = await session.post('/api/review', { ...body, previous }).catch(async (error) => {
-    if (error.status !== 413 || !previous) throw error;
+  let described = await session.post('/api/review', { ...body, previous, certificates }).catch(async (error) => {
+    if (error.status !== 413 || !(previous || certificates)) throw error;
     const alone = await session.post('/api/review', body);
     return { ...alone, warnings: ['it is too large to compare with the last CRL here: use countersign inbox', ...alone.warnings] };
   });
@@ -88,7 +91,9 @@ async function policyTexts(session, hashes) {
 export function reviewed(described, content, inFull) {
   const text = described.kind === 'text' ? decoded(content) : null;
   if (text !== null) return preview(text);
-  const element = h('div', { class: 'stack' }, changeList(described.changes), itemList(described.items),
+  const details = described.items.filter((item) => item.detail);
+  const element = h('div', { class: 'stack' }, changeList(described.changes), itemList(described.items.filter((item) => !item.detail)),
+    details.length > 0 && folded('Technical details', itemList(details)),
     described.kind === 'binary' && h('p', { class: 'muted' }, 'It cannot be shown. Download it, or compare it with your own copy below.'),
     described.cut && leftOut('Not everything is shown.', async () => {
       const all = await inFull();
@@ -104,6 +109,9 @@ export function reviewed(described, content, inFull) {
 function leftOut(what, showAll) {
   return h('div', { class: 'row' }, button('Show all', showAll), h('strong', {}, what));
 }
+
+/** @param {string} title @param {...import('../ui/dom.js').Child} children */
+export const folded = (title, ...children) => h('details', { class: 'folded' }, h('summary', {}, title), h('div', { class: 'stack' }, ...children));
 
 /** @param {Change[]} changes */
 export function changeList(changes) {
@@ -181,7 +189,7 @@ export function batchList(entries, describe) {
         (error) => fill(body, errorNotice(error)));
     });
     return h('li', {}, h('div', { class: 'row' }, h('strong', {}, safeText(name)), marks[slot]),
-      h('div', { class: 'muted small' }, `${purpose} · ${sizeOf(bytes)} · ${alg}`), h('code', { class: 'muted' }, digest), details);
+      h('div', { class: 'muted small' }, `${purpose} · ${sizeOf(bytes)}`), folded('Digest', h('code', {}, digest), alg), details);
   };
   const list = h('ol', { class: 'entries' }, entries.slice(0, FIRST_ENTRIES).map(item));
   const more = entries.length > FIRST_ENTRIES && leftOut(`${entries.length - FIRST_ENTRIES} more entries are not shown.`, () => {

@@ -3,6 +3,7 @@ import { base64url } from '../core/bytes.js';
 import { hashFile } from '../core/digest.js';
 import { dateTime, fill, h, safeText } from '../ui/dom.js';
 import { card, errorNotice, facts, notice, pageHead, table } from '../ui/parts.js';
+import { commentsCard, says } from './context.js';
 import { decoded, sizeOf } from './document.js';
 
 const MAX_EVIDENCE = 8 << 20;
@@ -10,11 +11,11 @@ const MAX_EVIDENCE = 8 << 20;
 const MAX_CONTENT = 1 << 20;
 
 /**
- * @typedef {{name: string, approvals: {agent: string, via?: {text: string}}[]}} Device
+ * @typedef {{name: string, approvals: {agent: string, via?: {text: string}, comments?: Record<string, string>}[]}} Device
  * @typedef {{good: false, check: string, detail: string} | {good: true, digest: string, size: number,
  *   documentChecked: boolean, evidence: {name: string, key: string, algorithm: string, requester: string,
- *   request: string, record: number, released: number, devices: Device[],
- *   under?: {kind: string, number: number, count: number}}}} Report
+ *   request: string, record: number, released: number, devices: Device[], note?: string,
+ *   under?: {kind: string, number: number, count: number, note?: string}}}} Report
  */
 
 /** @param {import('./routes.js').Visit} visit */
@@ -81,7 +82,9 @@ async function describe(file) {
 /** @param {Report} found */
 function report(found) {
   if (!found.good) return notice('bad', found.check === 'request:digest' ? 'This is not the signed document' : 'The check failed', safeText(found.detail));
-  const { name, key, algorithm, requester, request, record, released, devices, under } = found.evidence;
+  const { name, key, algorithm, requester, request, record, released, devices, under, note } = found.evidence;
+  const comments = new Map(devices.flatMap((device) => device.approvals).flatMap((one) => Object.entries(one.comments ?? {}))
+    .map(([author, text]) => [`${author} ${text}`, { author, text }]));
   return [
     found.documentChecked
       ? notice('ok', 'The evidence is valid, and this is its document')
@@ -90,8 +93,11 @@ function report(found) {
       ['Document', [safeText(name), ` (${sizeOf(found.size)})`]], ['Digest', h('code', {}, found.digest)],
       ['Key', `${key}, ${algorithm}`], ['Requester', requester], ['Released', dateTime(released)],
       under && ['Signed under', `A ${under.kind}: number ${under.number} of ${under.count}`],
+      note && ['Note', says({ author: requester, text: note })],
+      under?.note && [`Note on the ${under.kind}`, says({ author: requester, text: under.note })],
       ['Request', h('code', {}, request)], ['Record', record],
     ])),
+    commentsCard([...comments.values()]),
     card('Devices that signed', table('Devices that signed', ['Device', 'Approved by'], devices.map((device) =>
       [device.name, safeText(device.approvals.map(({ agent, via }) => via?.text ?? agent).join('; '))]))),
   ];

@@ -2,17 +2,24 @@
 import { principals } from '../core/delegating.js';
 import { CheckFailed, NotAllowed } from '../core/errors.js';
 import { isOwn, serves } from '../core/rights.js';
-import { announce, fill, h, safeText, time } from '../ui/dom.js';
+import { announce, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { arrange, keepingFocus } from '../ui/list.js';
 import { badge, button, empty, icon, pageHead } from '../ui/parts.js';
+import { noteOf } from './context.js';
+import { headlineOf, review } from './document.js';
 import { staleNotice } from './live.js';
-import { approvals, decisionOf, isOver, stateBadge } from './progress.js';
+import { approvals, approvedFor, decisionOf, isOver, refusalsOf, stateBadge } from './progress.js';
 import { rehearsalNotice } from './rehearsal.js';
 
 /** @typedef {import('./progress.js').RequestView} RequestView */
-/** @typedef {{view: RequestView, check: 'none' | 'verified' | 'failed', drawn: string, item: HTMLElement, link: HTMLElement}} Row */
+/**
+ * @typedef {{view: RequestView, check: 'none' | 'verified' | 'failed', drawn: string, item: HTMLElement, link: HTMLElement,
+ *   signed?: import('../core/request.js').Signed, headline?: string}} Row
+ */
 
 const PAGE = 50;
+/** A larger plain document is not fetched for its headline. */
+const LARGEST_DOCUMENT = 16 << 10;
 const SIGNED_FIELDS = /** @type {const} */ (['name', 'key', 'requester', 'digest', 'size', 'notAfter']);
 
 /** @param {import('./routes.js').Visit} visit */
@@ -27,20 +34,28 @@ export async function inboxPage({ session, signal }) {
   const summary = h('span');
   const problem = h('div');
   const nothing = h('div', { class: 'card' });
-  const groups = [group('Needs you', draw), group('Waiting for others', draw)];
+  const groups = [group('Needs you', draw), group('Waiting for others', draw), group('In use', draw)];
   const watch = whenVisible(signal, verify);
+
+  /** A person counts once at a device. @param {RequestView} view @param {string} device */
+  const countsAt = (view, device) => approvedFor(view, me).some((principal) => ring.agent(principal, device));
 
   /** Returns the name in which this person can still decide, if any. @param {RequestView} view */
   const seatOf = (view) => (['collecting', 'waiting-for-devices'].includes(view.state) ? [me, ...others] : []).find((name) =>
     decisionOf(view, name) === 'open' && !isOwn(ring, view, name) && !isOwn(ring, view, me) && (name === me || decisionOf(view, me) === 'open') &&
-    ring.registrations(name).some((at) => serves(ring, view, at)));
+    ring.registrations(name).some((at) => serves(ring, view, at) && !countsAt(view, at.device)));
 
   /** @param {string} id */
   async function verify(id) {
     const row = rows.get(id);
     if (!row) return;
     try {
-      const { request } = await inbox.describe(id);
+      const asked = await inbox.describe(id);
+      const { request } = asked;
+      const content = request.purpose === 'document' && request.size > LARGEST_DOCUMENT ? null : (await inbox.fetch(asked)).content;
+      // If the node cannot describe it, the row keeps the signed name, and the sheet gives the reason.
+      row.headline = await review(session, asked, content).then(headlineOf).catch(() => undefined);
+      row.signed = asked;
       row.check = SIGNED_FIELDS.every((name) => request[name] === row.view[name]) ? 'verified' : 'failed';
     } catch (error) {
       if (error instanceof CheckFailed && !(error instanceof NotAllowed)) row.check = 'failed';
@@ -68,14 +83,16 @@ export async function inboxPage({ session, signal }) {
     const words = filter.value.toLowerCase().split(/\s+/);
     const open = views.filter((view) => !isOver(view));
     const found = open.filter(({ name, key, requester, id }) => {
-      const text = `${name} ${key} ${requester}`.toLowerCase();
+      const row = rows.get(id);
+      const text = [name, key, requester, row?.headline, row?.signed?.request.note].join(' ').toLowerCase();
       return words.every((word) => text.includes(word) || id.startsWith(word));
     });
     const waiting = open.filter(seatOf).length;
     fill(summary, waiting ? `${waiting.toLocaleString('en')} ${waiting === 1 ? 'request needs' : 'requests need'} your decision.` : 'Nothing needs your decision.');
     keepingFocus(() => {
       groups[0].show(found.filter(seatOf), itemOf);
-      groups[1].show(found.filter((view) => !seatOf(view)), itemOf);
+      groups[1].show(found.filter((view) => !seatOf(view) && view.state !== 'approved'), itemOf);
+      groups[2].show(found.filter((view) => view.state === 'approved'), itemOf);
     });
     nothing.hidden = found.length > 0;
     fill(nothing, open.length
@@ -140,14 +157,24 @@ function drawRow(row, me, seat = me) {
   row.drawn = drawn;
   const decision = decisionOf(view, me);
   const mark = { none: 'Not verified yet', verified: 'Verified', failed: 'Failed a check' }[check];
-  const own = seat !== me ? badge(`For ${seat}`, 'info') : decision !== 'open' && badge(`You ${decision}`, decision === 'approved' ? 'ok' : 'bad');
+  const signed = check === 'verified' && row.signed;
+  const headline = (signed && row.headline) || view.name;
+  const [principal] = approvedFor(view, me);
+  const own = seat !== me ? badge(`For ${seat}`, 'info')
+    : principal ? badge(`You approved for ${principal}`, 'ok')
+    : decision !== 'open' && badge(`You ${decision}`, decision === 'approved' ? 'ok' : 'bad');
   row.link.setAttribute('href', `#/request/${encodeURIComponent(view.id)}${seat === me ? '' : `/${seat}`}`);
   fill(row.link,
     h('span', { class: `mark ${{ none: 'neutral', verified: 'info', failed: 'bad' }[check]}`, role: 'img', 'aria-label': mark, title: mark },
       icon({ none: 'clock', verified: 'shield', failed: 'bad' }[check])),
-    h('span', { class: 'subject' }, h('strong', {}, safeText(view.name)),
-      h('span', { class: 'muted small' }, 'Key ', safeText(view.key), ' · asked by ', safeText(view.requester), ' ', time(view.accepted))),
-    h('span', { class: 'row' }, check === 'failed' ? badge(mark, 'bad') : [own, view.state !== 'collecting' && stateBadge(view.state)]),
+    h('span', { class: 'subject' }, h('strong', {}, safeText(headline)), signed && noteOf(signed),
+      h('span', { class: 'muted small' },
+        signed && signed.request.purpose === 'document' && !headline.includes(view.name) && [safeText(view.name), ' · '],
+        'Key ', safeText(view.key), ' · asked by ', safeText(view.requester), ' ', time(view.accepted)),
+      signed && signed.job && h('span', { class: 'says muted small' }, 'CI job: ', safeText(Object.values(signed.job).slice(0, 3).join(' · '))),
+      refusalsOf(view).filter(({ agent }) => agent !== me).map(({ agent, reason }) =>
+        h('span', { class: 'says refusal small' }, safeText(agent), ' refused: ', h('q', {}, safeText(withoutCodes(reason)))))),
+    h('span', { class: 'row' }, check === 'failed' ? badge(mark, 'bad') : [own, view.state !== 'collecting' && stateBadge(view)]),
     h('span', { class: 'standing muted small' }, approvals(view), h('span', {}, 'Expires ', time(view.notAfter))));
 }
 

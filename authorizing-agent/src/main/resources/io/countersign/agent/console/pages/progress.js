@@ -4,6 +4,9 @@ import { badge } from '../ui/parts.js';
 
 /** @typedef {import('../core/request.js').RequestView} RequestView */
 
+const GRANT_NAME = /^grant of \d+ signatures?$/;
+const ENDED_BY_REQUESTER = 'its requester ended it';
+
 /** @type {Record<string, [string, import('../ui/parts.js').Tone]>} */
 const STATES = {
   collecting: ['Collecting approvals', 'info'],
@@ -16,8 +19,13 @@ const STATES = {
   expired: ['Expired', 'neutral'],
 };
 
-/** @param {string} state */
-export function stateBadge(state) {
+/**
+ * A grant has the state `refused` once anyone has ended it.
+ * @param {RequestView} view
+ * @param {boolean} [grant] by default, judged by the name
+ */
+export function stateBadge({ state, name, reason }, grant = GRANT_NAME.test(name)) {
+  if (state === 'refused' && (grant || reason === ENDED_BY_REQUESTER)) return badge('Ended');
   return Object.hasOwn(STATES, state) ? badge(...STATES[state]) : badge('Unknown state');
 }
 
@@ -35,6 +43,20 @@ export function decisionOf({ people }, approver) {
   return people.declined.some((each) => each.agent === approver && each.lasting) ? 'refused' : 'open';
 }
 
+/** @param {RequestView} view */
+export const refusalsOf = ({ people }) => people.declined.filter((each) => each.lasting);
+
+/**
+ * Returns the people and roles in whose name a person has approved.
+ * @param {RequestView} view
+ * @param {string} person
+ */
+export function approvedFor({ people }, person) {
+  return [...people.text.matchAll(/; approved by ([^;]+?) (?:for|as) ([a-z0-9-]+)/g)]
+    .filter(([, who, principal]) => who.split(' and ').includes(person) && people.approved.includes(principal))
+    .map(([, , principal]) => principal);
+}
+
 /**
  * Draws one mark for each of `all`, of which `have` are filled. The text beside it must say the same.
  * @param {number} have
@@ -46,7 +68,9 @@ export function meter(have, all) {
     Array.from({ length: marks }, (_, index) => h('i', { class: (index + 1) * all <= have * marks ? 'on' : null })));
 }
 
-/** @param {RequestView} view */
-export function approvals({ people }) {
+/** Shows the approvals, or the uses of a grant that has them all. @param {RequestView} view */
+export function approvals({ people, state }) {
+  const [, used, count] = (state !== 'collecting' && /; used (\d+) of (\d+)$/.exec(people.text)) || [];
+  if (count) return h('span', { class: 'approvals' }, meter(Number(used), Number(count)), `Used ${used} of ${count}`);
   return h('span', { class: 'approvals' }, meter(people.have, people.need), `${people.have} of ${people.need} approvals`);
 }

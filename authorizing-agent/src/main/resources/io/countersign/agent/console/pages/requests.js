@@ -1,5 +1,5 @@
 // The ring's requests, each with its timeline. Read-only, and all of it is the coordinator's claim.
-import { dateTime, duration, h, safeText, time } from '../ui/dom.js';
+import { dateTime, duration, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { card, empty, facts, notice, pageHead, table } from '../ui/parts.js';
 import { sentence, sizeOf } from './document.js';
 import { live } from './live.js';
@@ -37,7 +37,7 @@ export async function requestsPage(visit) {
         requests.length
           ? table('Requests', ['Document', 'Key', 'Asked by', 'Accepted', 'State'], requests.map((view) => [
             h('a', { href: `#/timeline/${encodeURIComponent(view.id)}` }, safeText(view.name)),
-            safeText(view.key), safeText(view.requester), time(view.accepted), stateBadge(view.state),
+            safeText(view.key), safeText(view.requester), time(view.accepted), stateBadge(view),
           ]))
           : empty('No requests', 'A requester makes one with ', h('code', {}, 'countersign sign FILE'), '.'),
         (after || next) && h('div', { class: 'row' }, after && h('a', { class: 'button', href: '#/requests' }, 'Newest'),
@@ -50,16 +50,16 @@ export function timelinePage(visit) {
   const id = encodeURIComponent(visit.params[0] ?? '');
   return live(visit, `/requests/${id}`, (/** @type {{view: RequestView, timeline: Step[]}} */ { view, timeline }) => [
     h('a', { class: 'back', href: '#/requests' }, 'Requests'),
-    pageHead(safeText(view.name), [stateBadge(view.state), ' As the coordinator reports it.'],
+    pageHead(safeText(view.name), [stateBadge(view), ' As the coordinator reports it.'],
       !isOver(view) && !visit.session.viewer && h('a', { class: 'button', href: `#/request/${id}` }, 'Open the sheet')),
     view.culprits.map(({ device, check }) => notice('bad', safeText(`${device} gave a wrong value`), safeText(check))),
     h('div', { class: 'split' },
       card('Timeline', h('ol', { class: 'timeline' }, timeline.map((step) => stepItem(step, view.accepted)),
-        !isOver(view) && view.missing && h('li', { class: 'neutral' }, h('strong', {}, 'Now'), h('div', { class: 'muted' }, safeText(sentence(view.missing)))))),
+        !isOver(view) && view.missing && h('li', { class: 'neutral' }, h('strong', {}, 'Now'), h('div', { class: 'muted' }, safeText(sentence(withoutCodes(view.missing))))))),
       card('Request', facts([
         ['Key', safeText(view.key)], ['Asked by', safeText(view.requester)], ['Size', sizeOf(view.size)], ['Approvals', approvals(view)],
         view.ended ? ['Took', elapsed(view.ended - view.accepted)] : ['Expires', time(view.notAfter)],
-        view.reason && ['Reason', safeText(view.reason)],
+        view.reason && ['Reason', safeText(withoutCodes(view.reason))],
         ['Digest', h('code', {}, safeText(view.digest))], ['Id', h('code', {}, safeText(view.id))],
       ]))),
   ]);
@@ -76,5 +76,5 @@ function stepItem({ time: when, what, who, devices, detail }, start) {
     h('div', { class: 'row between' }, h('strong', {}, safeText(title + by)),
       h('span', { class: 'muted small', title: dateTime(when) }, what === 'accepted' ? dateTime(when) : `after ${elapsed(when - start)}`)),
     devices.length > 0 && h('div', { class: 'muted' }, safeText(`${devices.length === 1 ? 'Device' : 'Devices'} ${devices.join(', ')}`)),
-    detail && h('div', { class: 'muted' }, safeText(detail)));
+    detail && h('div', { class: 'muted' }, safeText(withoutCodes(detail))));
 }

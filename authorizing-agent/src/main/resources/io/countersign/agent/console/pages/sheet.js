@@ -1,5 +1,5 @@
 // The approval sheet: the facts that this page verified, apart from the coordinator's claims.
-import { fromHex } from '../core/bytes.js';
+import { base64url, fromHex } from '../core/bytes.js';
 import { inboxFor, principals } from '../core/delegating.js';
 import { roleOf } from '../core/delegation.js';
 import { hashOf } from '../core/digest.js';
@@ -7,14 +7,15 @@ import { CallFailed, CheckFailed, NotAllowed } from '../core/errors.js';
 import { nameWarnings } from '../core/names.js';
 import { isOwn, serves } from '../core/rights.js';
 import { hashWords } from '../core/words.js';
-import { dateTime, fill, h, safeText, time } from '../ui/dom.js';
+import { dateTime, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { button, card, empty, errorNotice, facts, icon, notice, pageHead } from '../ui/parts.js';
-import { batchCopies, copiesCard, oneCopy, packageCopy } from './copies.js';
+import { commentsCard, originCard, refusalNotice } from './context.js';
+import { batchCopies, copiesCard, csrCopy, oneCopy, packageCopy } from './copies.js';
 import { decisionCard } from './decision.js';
-import { batchList, decoded, downloadLink, grantTerms, preview, review, reviewed, sentence, sizeOf, warningList } from './document.js';
+import { batchList, decoded, downloadLink, folded, grantTerms, headlineOf, preview, review, reviewed, sentence, sizeOf, warningList } from './document.js';
 import { staleNotice } from './live.js';
-import { approvals, isOver, stateBadge } from './progress.js';
+import { approvals, isOver, refusalsOf, stateBadge } from './progress.js';
 
 /** @import {Inbox, Opened} from '../core/inbox.js' */
 /** @import {RequestView} from '../core/request.js' */
@@ -77,6 +78,8 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
     fill(problem, errorNotice(error), h('div', {}, button('Try again', reload))).className = 'stack';
     return null;
   });
+  const headed = described ?? await review(session, opened, null).catch(() => null);
+  const headline = headed ? headlineOf(headed) : request.name;
   const warnings = [...nameWarnings('the document’s name', request.name), ...(described?.warnings ?? [])];
   const list = batch && content && batchList(batch, (entry, full) => review(session, opened, content, { entry, full }));
   const body = h('div', { class: 'stack' }, list?.element ?? (grant && grantTerms(grant)) ?? (content
@@ -85,14 +88,25 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
 
   const claims = h('div', { class: 'stack' });
   const stale = h('div');
+  const refusals = h('div');
+  const comments = h('div', {}, commentsCard(await inbox.comments(opened)));
+  let approvers = opened.view.people.approved.join();
+  async function updateComments() {
+    const asked = await inbox.describe(opened.id);
+    // The coordinator keeps no approvals of a request that has ended.
+    if (!isOver(asked.view)) fill(comments, commentsCard(await inbox.comments(asked)));
+  }
   /** @param {RequestView} view */
   const onView = (view) => {
     fill(stale);
+    fill(refusals, refusalNotice(view, inbox.principal));
+    if (approvers !== view.people.approved.join()) updateComments().catch((error) => fill(stale, staleNotice(error)));
+    approvers = view.people.approved.join();
     fill(claims, standing(ring, opened, view));
     decision.show(view);
   };
   const acting = seats(session.name, others, inbox.principal, opened.id);
-  const decision = decisionCard({ inbox, opened, acting, warnings, onView });
+  const decision = decisionCard({ inbox, opened, headline, acting, warnings, onView });
   /** @param {import('./copies.js').Match} match */
   const onMatch = (match) => decision.block(obstacle(opened, described, match));
   onView(opened.view);
@@ -117,22 +131,32 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
     fill(body, h('p', { class: 'muted' }, text === null ? 'Your copy is binary data.' : 'From your own copy:'), text !== null && preview(text),
       request.size >= 0 && h('div', {}, button('Send it to the server for a description', describe)));
   }
+  /** @param {Uint8Array} copy */
+  async function judgeCsr(copy) {
+    const found = await review(session, opened, content, { copy: base64url(copy) });
+    return { matches: found.copyMatches === true, differences: found.warnings.filter((one) => !warnings.includes(one)) };
+  }
+  const csr = content !== null && request.purpose === 'x509';
   const copies = !grant && !['admin', 'unlock', 'unwrap'].includes(request.purpose) && copiesCard({
     compare: batch && list ? batchCopies(batch, list.marks)
       : content && request.purpose === 'licence' ? packageCopy(content)
+      : csr ? csrCopy(judgeCsr, oneCopy(request, false, showCopy))
       : oneCopy(request, request.form === 'digest' || ['signing-input', 'cms', 'jws'].includes(described?.kind ?? ''), showCopy),
-    several: Boolean(batch), spoken: request.size < 0 ? request : null, onMatch, signal,
+    several: Boolean(batch), csr, spoken: request.size < 0 ? request : null, onMatch, signal,
   });
   const page = h('div', { class: 'stack' }, back(),
-    pageHead(safeText(request.name), ['Key ', h('strong', {}, request.key), ' · asked by ', h('strong', {}, request.requester), ` · ${request.notAfter * 1000 > Date.now() ? 'expires' : 'ended'} `, time(request.notAfter)]),
-    stale, warningList(warnings),
-    h('div', { class: 'split' },
-      h('div', { class: 'stack' },
+    pageHead(safeText(headline), [
+      request.purpose === 'document' && !headline.includes(request.name) && [safeText(request.name), ' · '],
+      'Key ', h('strong', {}, request.key), ' · asked by ', h('strong', {}, request.requester), ` · ${request.notAfter * 1000 > Date.now() ? 'expires' : 'ended'} `, time(request.notAfter)]),
+    stale, refusals, warningList(warnings),
+    h('div', { class: 'split sheet' },
+      h('div', { class: 'stack' }, originCard(opened), comments,
         card(null, h('div', { class: 'row between' }, h('h2', {}, safeText(sentence(described?.title ?? 'The document'))),
           content && downloadLink(request.name, content, signal)), problem, body),
-        copies, card('Signed by the requester', signedFacts(ring, opened))),
-      h('div', { class: 'stack' }, decision.element, card('Verified in this page', checks(ring, opened, described)),
-        h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), claims))));
+        copies),
+      h('div', { class: 'stack' }, decision.element,
+        h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), claims)),
+      card('Verified in this page', checks(ring, opened, described), folded('Digest and other signed details', signedFacts(ring, opened)))));
   return page;
 }
 
@@ -155,7 +179,7 @@ const seats = (me, others, current, id) => others.length > 0 && h('nav', { class
     name === me ? 'For myself' : ['For ', safeText(name)])));
 
 /** @type {(ring: Ring, opened: Opened) => HTMLElement} */
-function signedFacts(ring, { id, request, follows, unlocks }) {
+function signedFacts(ring, { id, request, follows }) {
   const linked = ring.policy.requesters.find((each) => each.name === request.requester)?.person;
   const devices = Object.keys(follows);
   return facts([
@@ -167,17 +191,16 @@ function signedFacts(ring, { id, request, follows, unlocks }) {
     ['Valid until', dateTime(request.notAfter)],
     ['Request', h('code', {}, id)],
     devices.length > 0 && ['You sign for', devices.join(', ')],
-    unlocks.length > 0 && ['Unlocks', `Approving also unlocks the share of key ${request.key} at ${unlocks.join(', ')}${request.purpose === 'unlock' ? '' : ', for this request'}.`],
   ]);
 }
 
 /** @type {(ring: Ring, opened: Opened, described: Review | null) => HTMLElement} */
-function checks(ring, { request, content, follows }, described) {
+function checks(ring, { request, content, follows, job }, described) {
   /** @type {(text: string, tone?: string) => HTMLElement} */
   const line = (text, tone = 'ok') => h('li', { class: tone }, icon(tone), h('span', {}, text));
   return h('ul', { class: 'checks plain' },
     line(`The ring’s records are genuine, up to number ${ring.sequence}`),
-    line(`Requester ${request.requester} signed this name, key and digest`),
+    line(job ? `The CI system identifies this job as requester ${request.requester}` : `Requester ${request.requester} signed this name, key and digest`),
     content ? line('The document has that digest') : line('No document came with the request', 'warn'),
     Object.entries(follows).map(([device, names]) =>
       names.length > 0 && line(`At ${device}, yours follows the approval of ${names.map((name) => member(ring, name)).join(', then ')}`)),
@@ -190,19 +213,19 @@ function checks(ring, { request, content, follows }, described) {
  */
 function standing(ring, { request }, view) {
   const { approved } = view.people;
-  const refusals = view.people.declined.filter((each) => each.lasting);
+  const refusals = refusalsOf(view);
   const refused = refusals.map((each) => each.agent);
   const awaited = ring.agents.filter((at) => !ring.revokes(at) && serves(ring, request, at) && !isOwn(ring, request, at.name))
     .map((at) => at.name).filter((name) => !approved.includes(name) && !refused.includes(name));
   /** @param {string[]} names */
   const members = (names) => (names.length ? [...new Set(names)].filter((name) => ring.agent(name)).map((name) => h('div', {}, member(ring, name))) : 'Nobody');
-  const why = view.reason || view.missing;
+  const why = withoutCodes(view.reason || view.missing);
   return [
-    h('div', { class: 'row between small' }, stateBadge(view.state), approvals(view)),
+    h('div', { class: 'row between small' }, stateBadge(view, request.purpose === 'grant'), approvals(view)),
     why && h('p', { class: 'muted small' }, safeText(sentence(why.slice(0, 600)))),
     facts([
       ['Approved', members(approved)],
-      refused.length > 0 && ['Refused', [...new Set(refusals.map((each) => `${each.agent}: ${each.reason}`))].map((text) => h('div', {}, safeText(text)))],
+      refused.length > 0 && ['Refused', [...new Set(refusals.map((each) => `${each.agent}: ${withoutCodes(each.reason)}`))].map((text) => h('div', {}, safeText(text)))],
       !isOver(view) && ['Awaited', members(awaited)],
     ]),
     h('a', { href: `#/timeline/${view.id}` }, 'See the timeline'),

@@ -61,6 +61,7 @@ export function signIn(store, enter, message) {
 
   showGate({ site, title: 'Sign in', below: "No account yet? Ask the ring's operator for an invitation link." },
     message && h('div', { role: 'status' }, notice('info', message)),
+    location.hash.startsWith('#/request/') && h('p', { class: 'muted' }, 'The request opens once you have signed in.'),
     form('Continue', () => present('', code.factor()), field('Name', nameInput), code.element),
     store.passkeys && browserHasPasskeys() && button('Use a passkey instead', withPasskey));
 }

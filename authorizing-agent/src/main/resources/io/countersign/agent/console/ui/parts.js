@@ -1,5 +1,5 @@
 // The components that all pages share. Their styles are in style/base.css.
-import { announce, fill, h, s, safeText } from './dom.js';
+import { announce, fill, h, s, safeText, withoutCodes } from './dom.js';
 
 /** @typedef {import('./dom.js').Child} Child */
 /** @typedef {'ok' | 'warn' | 'bad' | 'info' | 'neutral'} Tone */
@@ -70,7 +70,7 @@ export function notice(tone, title, ...children) {
 
 /** @param {unknown} error */
 export function errorNotice(error) {
-  const text = (error instanceof Error && error.message) || String(error);
+  const text = withoutCodes((error instanceof Error && error.message) || String(error));
   return notice('bad', safeText(text.charAt(0).toUpperCase() + text.slice(1)));
 }
 
@@ -189,7 +189,7 @@ export function dialog({ title, body, confirm, danger, action }) {
   // An action that has started cannot be called back, so the dialog stays to show its outcome.
   const running = () => submit.classList.contains('busy');
   if (confirm) submit.before(button('Cancel', () => running() || element.close()));
-  element.oncancel = (event) => running() && event.preventDefault();
+  element.addEventListener('cancel', (event) => running() && event.preventDefault());
   document.body.append(fill(element, content));
   element.showModal();
   return new Promise((resolve) => {

@@ -1,0 +1,43 @@
+// One sentence on what each decision will do. The rules are the record's, and the counts are the coordinator's claim.
+import { ADMIN_KEY } from '../core/ring.js';
+import { isOwn, serves } from '../core/rights.js';
+
+/** @import {Inbox, Opened} from '../core/inbox.js' */
+/** @import {Request, RequestView} from '../core/request.js' */
+
+/** @param {Request} request */
+function outcome({ purpose, key }) {
+  if (purpose === 'admin' && key === ADMIN_KEY) return 'signs the change to the ring';
+  return new Map([
+    ['grant', 'grants signing without further approvals'], ['batch', 'allows the whole batch to be signed'],
+    ['unlock', 'unlocks the shares'], ['unwrap', 'releases the secret'],
+  ]).get(purpose) ?? 'signs';
+}
+
+/** @param {Inbox} inbox @param {Opened} opened @param {RequestView} view */
+export function approvalEffect({ ring, principal, together }, { request }, { people, devices }) {
+  const missing = people.need - people.have;
+  if (missing <= 0) return 'It has enough approvals already. Yours is added to them.';
+  // The coordinator counts an approval once for each group of devices that have the same approvers.
+  const serving = ring.agents.filter((at) => !ring.revokes(at) && serves(ring, request, at));
+  const groups = new Set(serving.filter((at) => at.name === principal).map(({ device }) =>
+    [ring.settings(request.key).quorums[device] ?? ring.key(request.key)?.quorums[device],
+      serving.filter((at) => at.device === device).map((at) => at.name).sort()].join()));
+  const after = missing - groups.size;
+  if (after > 0) return `After yours, it needs at least ${after} more ${after === 1 ? 'approval' : 'approvals'}.`;
+  if (together > 1) return `${together} delegates must approve for ${principal}. If yours is the last approval, this ${outcome(request)}.`;
+  const needed = /\(needs: ([^)]*)\)/.exec(people.text)?.[1].split(/,? /).includes(principal);
+  if (missing > 1 || !needed) return `Yours may be the last approval. If so, this ${outcome(request)}.`;
+  const waits = request.purpose !== 'unlock' && devices.have < devices.need;
+  return `Yours is the last approval: this ${outcome(request)} ${waits ? 'as soon as enough devices are ready' : 'now'}.`;
+}
+
+/** Follows `SignedDissent.vetoes`. @param {Inbox} inbox @param {Opened} opened */
+export function refusalEffect({ ring, principal, card }, { request }) {
+  const entitled = ring.registrations(principal).some((at) => serves(ring, request, at)) &&
+    ![principal, card.name].some((name) => isOwn(ring, request, name));
+  if (entitled && request.purpose === 'grant') return 'This ends the grant for everyone. Signatures already made stay valid.';
+  return entitled && ring.settings(request.key).veto
+    ? 'Your refusal is a veto: it ends the request for everyone.'
+    : 'Your refusal is not a veto: the request still succeeds if enough others approve.';
+}

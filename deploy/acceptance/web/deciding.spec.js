@@ -1,0 +1,170 @@
+// What the inbox and the sheet tell an approver, in front of a mock node. It needs no ring.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ada, canApprove, choose, node, open, page, ring, sees, visit } from './mock-page.js';
+import { altered, sha256 } from './mock-ring.js';
+import { axe, press } from './people.js';
+
+const NOTE = 'Release 2.4, with the fix for <b>large</b> uploads';
+const SUMS = ['amd64.deb', 'arm64.deb'].map((end) => `${sha256(end)}  example-2.4.0-${end}\n`).join('');
+const REFUSAL = { agent: 'cy', lasting: true, reason: 'policy:name: The tests have not run' };
+const CERTIFICATE = {
+  kind: 'x509', title: 'a certificate', headline: { kind: 'Certificate', sentence: 'issue for www.example.com' },
+  items: [{ type: 'field', label: 'DNS name', text: 'www.example.com' }, { type: 'field', label: 'serial', text: '4f1e22', detail: true }],
+};
+
+const release = () => ring.ask('SHA256SUMS', SUMS, { v: 2, note: NOTE });
+const certificate = () => ring.ask('www.tbs', 'text', { purpose: 'x509' }, { ...CERTIFICATE });
+const dialogText = () => page.locator('dialog').textContent();
+const group = (name) => page.locator('section', { has: page.getByRole('heading', { name }) });
+
+function grantInUse() {
+  const notBefore = Math.floor(Date.now() / 1000);
+  const terms = { v: 1, key: 'release', requester: 'build', notBefore, notAfter: notBefore + 3600, purposes: ['document'], count: 10 };
+  const review = { kind: 'grant', title: 'a grant', headline: { kind: 'Grant', sentence: 'let build sign 10 documents' } };
+  const asked = ring.ask('grant of 10 signatures', JSON.stringify(terms), { purpose: 'grant' }, review);
+  Object.assign(asked.view, { state: 'approved', missing: '' });
+  Object.assign(asked.view.people, { have: 2, approved: ['ada', 'ben'], text: 'people 2 of 2; used 3 of 10' });
+  return asked;
+}
+
+/** Requires that the page fits a phone and a desktop. */
+async function look(name) {
+  for (const width of [375, 1280]) {
+    await page.setViewportSize({ width, height: 800 });
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} scrolls sideways`);
+    const { SCREENSHOTS } = process.env;
+    if (SCREENSHOTS) await page.screenshot({ path: join(SCREENSHOTS, `${name}-${width}.png`), fullPage: !name.endsWith('dialog') });
+  }
+}
+
+test('a link survives the sign-in, and the sheet leads with headline and note', async () => {
+  const { id, view } = release();
+  await page.goto('about:blank');
+  await node.signIn(ada, `#/request/${id}`, () => look('sign-in'));
+  await sees(`build says: ${NOTE}`);
+  assert.equal(await page.locator('h1').textContent(), 'Document: sign SHA256SUMS');
+  assert.equal(await page.getByText(view.digest).isVisible(), false);
+  await page.getByText('Digest and other signed details').click();
+  await sees(view.digest);
+});
+
+test('a colleague’s refusal is on a phone’s first screen and in the dialog, which Escape closes', async () => {
+  const asked = release();
+  asked.view.people.declined = [REFUSAL];
+  ring.comment(asked, 'Built it again, with the same sums');
+  await page.setViewportSize({ width: 375, height: 800 });
+  await open(asked);
+  assert.ok((await page.getByText('cy says: The tests have not run').boundingBox()).y < 500);
+  assert.deepEqual(await axe(page), []);
+  await look('sheet');
+  for (const [action, text] of [['Approve', /cy says: The tests have not run.*this signs now/], ['Refuse', /not a veto/]]) {
+    await press(page, action);
+    assert.match(await dialogText(), text);
+    await look(`${action.toLowerCase()}-dialog`);
+    await page.keyboard.press('Escape');
+    await page.locator('dialog').waitFor({ state: 'detached' });
+  }
+  assert.deepEqual(ring.received, []);
+});
+
+test('Approve says what it will do', async () => {
+  for (const [people, devices, expected] of [
+    [{}, {}, 'Yours is the last approval: this signs now.'],
+    [{}, { have: 2 }, 'Yours is the last approval: this signs as soon as enough devices are ready.'],
+    [{ have: 0 }, {}, 'After yours, it needs at least 1 more approval.'],
+    [{ text: 'people 1 of 2 (needs: adam)' }, {}, 'Yours may be the last approval. If so, this signs.'],
+  ]) {
+    const asked = release();
+    Object.assign(asked.view.people, people);
+    Object.assign(asked.view.devices, devices);
+    await open(asked);
+    assert.equal(await page.locator('#approve-effect').textContent(), expected);
+  }
+});
+
+test('a comment is signed with the approval, and only signed comments are shown', async () => {
+  const asked = release();
+  ring.comment(asked, 'Looks right');
+  asked.chains.amber = [altered(asked.chains.amber[0], { comment: 'Forged' })];
+  await open(asked);
+  await press(page, 'Approve');
+  await page.getByLabel('Comment').fill('a\u202eb');
+  await press(page, 'Sign the approval');
+  await page.getByRole('alert').getByText('none of them invisible').waitFor();
+  await page.getByLabel('Comment').fill(' Größe  checked ');
+  await press(page, 'Sign the approval');
+  await sees('ada says');
+  assert.deepEqual((await group('comments').locator('.says').allTextContents()).sort(), ['ada says: Größe checked', 'ben says: Looks right']);
+  assert.deepEqual(ring.received.map(({ v, comment }) => [v, comment]), Array(5).fill([3, 'Größe checked']));
+});
+
+test('a CSR is compared with the certificate, and a private key never leaves the page', async () => {
+  const both = String(execFileSync('openssl', ['req', '-newkey', 'ed25519', '-nodes', '-keyout', '-', '-subj', '/CN=a'], { stdio: 'pipe' }));
+  const der = (kind) => execFileSync('openssl', [kind, '-outform', 'DER'], { input: both });
+  const csr = both.slice(both.indexOf('-----BEGIN CERTIFICATE REQUEST'));
+  const asked = certificate();
+  await open(asked);
+  assert.equal(await page.getByText('4f1e22').isVisible(), false);
+  for (const [file, copyMatches, text] of [
+    [['key.pem', both.replace(csr, '')], false, 'key.pem has another digest'], [['key.der', der('pkey')], false, 'key.der has another digest'],
+    [['other.der', der('req')], false, 'is not for this CSR'], [['www.pem', both], true, 'is for the key of this CSR'],
+  ]) {
+    Object.assign(asked.review, { copyMatches, warnings: ['the CSR does not ask for www.example.com'] });
+    await choose(file);
+    await sees(text);
+    assert.equal(await canApprove(), copyMatches);
+  }
+  await sees('The CSR does not ask for');
+  assert.deepEqual(ring.copies, [der('req'), Buffer.from(csr)]);
+  await look('certificate');
+});
+
+test('the inbox has headlines, notes and refusals, and files each request by what it needs', async () => {
+  release().view.people.declined = [REFUSAL];
+  certificate();
+  grantInUse();
+  ring.ask('for-ben.txt', 'text').view.people.text += '; approved by ada for ben, until 2031-01-01';
+  await visit('inbox');
+  for (const text of ['Certificate: issue for www.example.com', `build says: ${NOTE}`, 'cy refused: The tests have not run']) {
+    await group('Needs you').getByText(text).waitFor();
+  }
+  await group('Waiting for others').getByText('You approved for ben').waitFor();
+  await group('In use').getByRole('link', { name: /Grant: .*Used 3 of 10/ }).waitFor();
+  await look('inbox');
+});
+
+test('ending a grant says that it ends for everyone', async () => {
+  const asked = grantInUse();
+  await open(asked);
+  await look('grant');
+  await press(page, 'End the grant');
+  assert.match(await dialogText(), /ends the grant for everyone/);
+  await page.getByLabel('Reason').fill('The release is out');
+  asked.view.state = 'refused';
+  await press(page, 'End it for everyone');
+  await sees('You ended this grant');
+  await visit('requests');
+  assert.equal(await page.locator('td .badge').textContent(), 'Ended');
+  await look('requests');
+});
+
+test('a substitution whose count is used up is not active', async () => {
+  ring.delegations = [{ kind: 'substitution', principal: 'ben', delegates: ['ada'], need: 1, keys: [], until: 2e9, state: 'used-up' }];
+  await visit('delegations');
+  assert.equal(await page.locator('td .badge').textContent(), 'Used up');
+  await look('delegations');
+});
+
+test('checked evidence shows the note and each comment once', async () => {
+  const devices = ['amber', 'dune'].map((name) => ({ name, approvals: [{ agent: 'ben', comments: { ben: 'Looks right' } }] }));
+  const { id, view } = release();
+  ring.report = { good: true, ...view, evidence: { ...view, request: id, record: 1, released: view.accepted, note: NOTE, devices } };
+  await visit('evidence');
+  await page.getByLabel('Choose the evidence').setInputFiles({ name: 'a.evidence', mimeType: 'text/plain', buffer: Buffer.from('text') });
+  await sees('The evidence is valid');
+  assert.deepEqual(await page.locator('.says').allTextContents(), [`build says: ${NOTE}`, 'ben says: Looks right']);
+  await look('evidence');
+});
