@@ -34,6 +34,8 @@ final class RingFiles {
   private static final String NOTIFY =
       """
       webhook = "https://chat.example.org/hook"
+      slack = "https://slack.example.org/hook", reminders = false
+      consoles { agents-1 = "https://console.example.org", ada = "http://localhost:8080" }
       mail {
         server { host = "smtp.example.org", port = 587 }
         from = "Signing ring <ring@example.org>"

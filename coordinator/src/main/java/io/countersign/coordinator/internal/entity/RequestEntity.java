@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -237,7 +238,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       message.replyTo().tell(found(stored));
     } else {
       waiters.add(message.replyTo(), message.waitFor());
-      steps.armTimer(waiters.next());
+      armTimer();
     }
     return Effect().none();
   }
@@ -458,7 +459,13 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     shown.tell(
         current, steps.progress(), sameEpoch ? step.quorumView() : steps.quorumView(current));
     waiters.answer(stored.isEnded() || (shown.isApproved() && !wasApproved), () -> found(stored));
-    steps.armTimer(waiters.next());
+    armTimer();
+  }
+
+  private void armTimer() {
+    steps.armTimer(
+        Stream.concat(waiters.next().stream(), shown.nextReminder().stream())
+            .min(Instant::compareTo));
   }
 
   private CoordinatorCommand.Found found(RequestState stored) {

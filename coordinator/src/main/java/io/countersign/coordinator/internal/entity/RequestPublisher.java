@@ -4,21 +4,27 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.ca.CaService;
+import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.node.VetoForwarder;
+import io.countersign.coordinator.internal.notice.AnnouncedRequest;
 import io.countersign.coordinator.internal.notice.Announcer;
 import io.countersign.coordinator.internal.request.QuorumView;
 import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.request.RequestViews;
 import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Publishes the state of one request, as replies to clients and as updates to the guardian's index.
@@ -33,12 +39,13 @@ final class RequestPublisher {
   private Optional<RequestView> shown = Optional.empty();
   private RequestState shownOf = RequestState.EMPTY;
   private Optional<ReleasedSignature> released = Optional.empty();
+  private Optional<Instant> nextReminder = Optional.empty();
 
   RequestPublisher(Octets id, RequestServices parts, ActorContext<RequestCommand> context) {
     this.id = id;
     this.parts = parts;
     this.context = context;
-    this.announcer = new Announcer(id, parts.listener());
+    this.announcer = new Announcer(parts.listener());
     this.views = new RequestViews(parts.core().ring());
   }
 
@@ -53,6 +60,7 @@ final class RequestPublisher {
    * while more are expected, which lasts a second at most.
    */
   void tell(RequestState stored, TransientState progress, QuorumView quorumView) {
+    nextReminder = Optional.empty();
     if (stored.isEmpty()) {
       parts.parent().tell(new RequestNotice.NotInJournal(id));
       return;
@@ -73,12 +81,10 @@ final class RequestPublisher {
     shownOf = stored;
     RequestView view = views.of(stored, progress, quorumView);
     if (view.over() || view.state().equals(RequestView.APPROVED)) {
-      announcer.wants(stored.resolved().request(), Set.of());
-      announcer.ended(stored.resolved().request(), view.state(), view.reason());
-    } else if (progress
-        .copies()
-        .isEmpty()) { // Until machines have answered, people may not be needed.
-      announcer.wants(stored.resolved().request(), quorumView.awaited().wantedPeople());
+      announcer.ended(() -> announced(stored.resolved()), view.state());
+    } else if (progress.copies().isEmpty()) {
+      // Until machines have answered, people may not be needed.
+      callPeople(stored, quorumView);
     }
     if (shown.isEmpty() || !shown.get().equals(view)) {
       if (view.over() && shown.filter(v -> !v.over()).isPresent()) {
@@ -97,6 +103,38 @@ final class RequestPublisher {
       }
       parts.parent().tell(new RequestNotice.Updated(id, view, bytes));
     }
+  }
+
+  private void callPeople(RequestState stored, QuorumView quorumView) {
+    Instant now = parts.expiryClock().instant();
+    announcer.wants(
+        () -> announced(stored.resolved()),
+        quorumView.awaited().wantedPeople(),
+        stored.accepted(),
+        now);
+    nextReminder =
+        announcer
+            .nextReminder()
+            .map(time -> parts.monotonicClock().instant().plus(Duration.between(now, time)));
+  }
+
+  /** Returns when {@link #tell} is next due for a reminder, on the monotonic clock. */
+  Optional<Instant> nextReminder() {
+    return nextReminder;
+  }
+
+  private AnnouncedRequest announced(ResolvedRequest resolved) {
+    CaService authority = CaService.get(context.getSystem());
+    Optional<Octets> crl =
+        resolved.content().filter(content -> RequestKind.of(resolved.request()) == RequestKind.CRL);
+    return new AnnouncedRequest(
+        parts.core().ring().snapshot(),
+        resolved.signed(),
+        resolved.content(),
+        () ->
+            crl.isPresent()
+                ? authority.lookUp(database -> CrlContext.of(database, resolved.key(), crl.get()))
+                : CompletableFuture.completedFuture(CrlContext.NONE));
   }
 
   /**

@@ -1,37 +1,89 @@
 package io.countersign.coordinator.internal.notice;
 
-import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Supplier;
 
-/** Tells a listener how the people whom one request waits for change. Not thread-safe. */
+/**
+ * The announcements of one request: to people when they become needed, and again to those who still
+ * are when half and a tenth of its time is left. Those times follow from the journal, so a restart
+ * or takeover does not move them. Not thread-safe.
+ */
 public final class Announcer {
-  private final Octets id;
-  private final ApprovalListener listener;
-  private final Set<String> told = new TreeSet<>();
-  private Set<String> wanted = Set.of();
+  private static final List<Integer> REMINDER_DIVISORS = List.of(2, 10);
 
-  public Announcer(Octets id, ApprovalListener listener) {
-    this.id = id;
+  /** Nobody can act on a reminder that leaves less time. */
+  private static final long MIN_SECONDS_LEFT = 60;
+
+  /** After a restart, the needed people become known in stages, as delegations and machines do. */
+  private static final Duration RECOVERY = Duration.ofMinutes(1);
+
+  private final ApprovalListener listener;
+  private final Set<String> told = new HashSet<>();
+  private Set<String> wanted = Set.of();
+  private List<Instant> reminders = List.of();
+  private int reminded;
+  private Instant recoveredAt = Instant.MIN;
+
+  public Announcer(ApprovalListener listener) {
     this.listener = listener;
   }
 
-  /** Announces those among the people who were not wanted before. */
-  public void wants(SigningRequest request, Set<String> people) {
-    List<String> added = people.stream().filter(name -> !wanted.contains(name)).sorted().toList();
-    wanted = Set.copyOf(people);
-    if (!added.isEmpty()) {
-      told.addAll(added);
-      listener.waiting(id, request, added);
+  /**
+   * Reminds all the people if that is due, and otherwise announces those who were not wanted
+   * before. Of several overdue reminders only the last is sent.
+   *
+   * @param people as in {@link Announcement}
+   * @param accepted when the request was accepted, in seconds since 1970
+   */
+  public void wants(
+      Supplier<AnnouncedRequest> request, Map<String, String> people, long accepted, Instant now) {
+    Map<String, String> added = new HashMap<>(people);
+    added.keySet().removeAll(wanted);
+    wanted = Set.copyOf(people.keySet());
+    if (wanted.isEmpty()) {
+      return;
     }
+    if (told.isEmpty()) {
+      reminders = schedule(accepted, request.get().signed().request().notAfter());
+      recoveredAt = now.plus(RECOVERY);
+    }
+    int due = (int) reminders.stream().filter(time -> !time.isAfter(now)).count();
+    if (due > reminded) {
+      reminded = due;
+      listener.waiting(request.get(), new Announcement(people, due, true));
+    } else if (!added.isEmpty()) {
+      boolean mayBeRepeat = now.isBefore(recoveredAt) && Collections.disjoint(told, added.keySet());
+      listener.waiting(request.get(), new Announcement(added, mayBeRepeat ? due : 0, mayBeRepeat));
+    }
+    told.addAll(wanted);
+  }
+
+  private static List<Instant> schedule(long accepted, long notAfter) {
+    return REMINDER_DIVISORS.stream()
+        .map(divisor -> (notAfter - accepted) / divisor)
+        .filter(left -> left >= MIN_SECONDS_LEFT)
+        .map(left -> Instant.ofEpochSecond(notAfter - left))
+        .toList();
+  }
+
+  /** Returns when {@link #wants} should be called for the next reminder. */
+  public Optional<Instant> nextReminder() {
+    return wanted.isEmpty() ? Optional.empty() : reminders.stream().skip(reminded).findFirst();
   }
 
   /** Announces the end once, if anyone was told of the request. */
-  public void ended(SigningRequest request, String state, String reason) {
+  public void ended(Supplier<AnnouncedRequest> request, String state) {
+    wanted = Set.of();
     if (!told.isEmpty()) {
-      listener.ended(id, request, state, reason, List.copyOf(told));
+      listener.ended(request.get(), state);
       told.clear();
     }
   }

@@ -1,8 +1,5 @@
 package io.countersign.coordinator.internal.notice;
 
-import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -36,14 +33,13 @@ public final class QueuedListener implements ApprovalListener {
   }
 
   @Override
-  public void waiting(Octets id, SigningRequest request, List<String> people) {
-    executor.execute(() -> listener.waiting(id, request, people));
+  public void waiting(AnnouncedRequest request, Announcement announcement) {
+    executor.execute(() -> listener.waiting(request, announcement));
   }
 
   @Override
-  public void ended(
-      Octets id, SigningRequest request, String state, String reason, List<String> people) {
-    executor.execute(() -> listener.ended(id, request, state, reason, people));
+  public void ended(AnnouncedRequest request, String state) {
+    executor.execute(() -> listener.ended(request, state));
   }
 
   private static Thread thread(Runnable work) {

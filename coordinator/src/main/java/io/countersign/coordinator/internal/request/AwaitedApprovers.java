@@ -4,9 +4,10 @@ import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /** The approvers that a request still waits for: machines to send it to, and people to notify. */
 public final class AwaitedApprovers {
@@ -54,26 +55,29 @@ public final class AwaitedApprovers {
 
   /**
    * Returns all people, roles, delegates and holders whose approval would help now; none if enough
-   * devices have their quorum.
+   * devices have their quorum. Each maps to the name in which they would approve, their own if
+   * possible.
    */
-  public Set<String> wantedPeople() {
-    Set<String> people = new TreeSet<>();
+  public Map<String, String> wantedPeople() {
+    Map<String, String> people = new TreeMap<>();
     if (stored.isOpen() && !stored.isUse() && !view.planner().approvalsComplete()) {
       for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
         if (!view.isExcluded(device.index()) && !view.isComplete(device.name())) {
           for (String agent : view.unlocking().access(device.name()).wanted()) {
             if (view.isPerson(agent)) {
-              people.add(agent);
+              people.put(agent, agent);
               Optional.ofNullable(view.approvals(device.name()).get(agent))
                   .flatMap(view::acting)
-                  .ifPresent(acting -> people.addAll(acting.names()));
+                  .ifPresent(
+                      acting -> acting.names().forEach(name -> people.putIfAbsent(name, agent)));
             }
           }
           for (Ring.Agent agent : view.askable(device.name())) {
             if (needsPerson(agent) && !view.isBlocked(agent.name(), device.name())) {
-              people.add(agent.name());
+              people.put(agent.name(), agent.name());
               view.standInsFor(agent.name(), device.name())
-                  .forEach(way -> people.addAll(way.people()));
+                  .forEach(
+                      way -> way.people().forEach(name -> people.putIfAbsent(name, agent.name())));
             }
           }
         }

@@ -52,7 +52,7 @@ class DelegatedDecisionsTest {
     bench.restart();
     assertThat(bench.view().people().text()).contains("1 of 2", "; approved by bo for ada, until ");
     assertThat(bench.view().missing()).endsWith("waits for cy");
-    assertThat(bench.last.quorumView().awaited().wantedPeople()).containsExactly("cy");
+    assertThat(bench.last.quorumView().awaited().wantedPeople()).containsOnlyKeys("cy");
     assertThat(approve("bo", Via.NONE))
         .contains("approval:twice", "bo counts at device-1 already (bo for ada");
 
@@ -125,7 +125,8 @@ class DelegatedDecisionsTest {
     bench.tick(Duration.ZERO);
 
     assertThat(bench.view().people().approved()).isEmpty();
-    assertThat(bench.last.quorumView().awaited().wantedPeople()).containsExactly("ada", "bo", "cy");
+    assertThat(bench.last.quorumView().awaited().wantedPeople())
+        .containsOnlyKeys("ada", "bo", "cy");
     assertThat(approve("ada", boForAda()))
         .contains(how.equals("expired") ? "delegation:expired" : "delegation:revoked");
   }
@@ -149,8 +150,11 @@ class DelegatedDecisionsTest {
     people.take(ring, people.add(RingChange.of(ring), "di", List.of("device-3")));
     people.take(ring, delegation.addRole(RingChange.of(ring), "desk", ALL, "di"));
     bench.submit("parallel");
-    assertThat(bench.last.quorumView().awaited().wantedPeople()).contains("desk", "di");
+    assertThat(bench.last.quorumView().awaited().wantedPeople())
+        .containsEntry("desk", "desk")
+        .containsEntry("di", "di");
     assertThat(approve("di", Via.NONE)).isEmpty();
+    assertThat(bench.last.quorumView().awaited().wantedPeople()).containsEntry("di", "desk");
 
     assertThat(approve("desk", delegation.via(Statement.APPROVE, "desk", "", request(), "di")))
         .isEmpty();

@@ -419,7 +419,7 @@ class PeopleTest {
   }
 
   private Set<String> wanted() {
-    return bench.last.quorumView().awaited().wantedPeople();
+    return bench.last.quorumView().awaited().wantedPeople().keySet();
   }
 
   private List<String> preparedWith() {

@@ -1,6 +1,7 @@
 package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.deploy.config.internal.Origin;
 import jakarta.mail.internet.AddressException;
 import jakarta.mail.internet.InternetAddress;
 import java.net.URI;
@@ -10,14 +11,41 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The contents of a coordinator's {@code notify.conf}: how people are told that a request waits for
  * them. See {@code docs/operate/operating.md#notifications}.
+ *
+ * @param chats incoming webhooks, under {@code slack}, {@code mattermost} or {@code teams}
+ * @param consoles the origins of web consoles, by the name of a person or of the node that serves
+ *     them
+ * @param reminders whether people who are still needed are reminded
  */
-public record NotifyConfig(Optional<URI> webhook, Optional<Mail> mail) {
+public record NotifyConfig(
+    Optional<URI> webhook,
+    Optional<Mail> mail,
+    Map<String, URI> chats,
+    Map<String, URI> consoles,
+    boolean reminders) {
   /** The file's name, in the directory of {@code node.conf}. */
   public static final String FILE = "notify.conf";
+
+  private static final List<String> CHATS = List.of("slack", "mattermost", "teams");
+
+  /** The address of {@code countersign serve console} on a person's own machine. */
+  private static final Pattern LOCAL_CONSOLE = Pattern.compile("(http://localhost:[0-9]{1,5})/?");
+
+  public NotifyConfig {
+    chats = Map.copyOf(chats);
+    consoles = Map.copyOf(consoles);
+  }
+
+  /** Creates settings with reminders, and without chats or links. */
+  public NotifyConfig(Optional<URI> webhook, Optional<Mail> mail) {
+    this(webhook, mail, Map.of(), Map.of(), true);
+  }
 
   /**
    * An SMTP server and the approvers' addresses.
@@ -54,8 +82,9 @@ public record NotifyConfig(Optional<URI> webhook, Optional<Mail> mail) {
             Objects.requireNonNull(file.toAbsolutePath().getParent()),
             problems);
     problems.throwIfAny(heading);
-    if (!fields.has("webhook") && !fields.has("mail")) {
-      problems.add("it has neither webhook nor mail: add one, or delete the file");
+    if (!fields.has("webhook") && !fields.has("mail") && CHATS.stream().noneMatch(fields::has)) {
+      problems.add(
+          "it has none of mail, slack, mattermost, teams and webhook: add one, or delete the file");
     }
     NotifyConfig config =
         new NotifyConfig(
@@ -64,10 +93,39 @@ public record NotifyConfig(Optional<URI> webhook, Optional<Mail> mail) {
                 : Optional.empty(),
             fields.has("mail")
                 ? Optional.of(mail(fields.object("mail"), problems))
-                : Optional.empty());
+                : Optional.empty(),
+            chats(fields, problems),
+            fields.has("consoles") ? consoles(fields.object("consoles"), problems) : Map.of(),
+            fields.flag("reminders", true));
     fields.close();
     problems.throwIfAny(heading);
     return config;
+  }
+
+  private static Map<String, URI> chats(Fields fields, Problems problems) {
+    Map<String, URI> chats = new TreeMap<>();
+    for (String chat : CHATS) {
+      if (fields.has(chat)) {
+        GuardReader.webhookUrl(chat, fields.text(chat), problems)
+            .ifPresent(url -> chats.put(chat, url));
+      }
+    }
+    return chats;
+  }
+
+  private static Map<String, URI> consoles(Fields fields, Problems problems) {
+    Map<String, URI> consoles = new TreeMap<>();
+    for (String name : fields.names()) {
+      String text = fields.text(name);
+      Matcher local = LOCAL_CONSOLE.matcher(text);
+      try {
+        consoles.put(name, local.matches() ? URI.create(local.group(1)) : Origin.https(text));
+      } catch (IllegalArgumentException e) {
+        problems.add("consoles." + name + ": " + e.getMessage());
+      }
+    }
+    fields.close();
+    return consoles;
   }
 
   private static Mail mail(Fields fields, Problems problems) {

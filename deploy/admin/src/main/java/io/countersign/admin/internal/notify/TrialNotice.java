@@ -36,13 +36,11 @@ public final class TrialNotice {
           "there is no " + file + ": write it as docs/operate/operating.md#notifications shows");
     }
     NotifyConfig config = NotifyConfig.read(file);
-    List<String> people =
-        config.mail().stream().flatMap(mail -> mail.to().keySet().stream()).sorted().toList();
     List<Result> results = new ArrayList<>();
     try (ApproverNotifier notifier =
         new ApproverNotifier(file.resolveSibling(""), node.ring(), Clock.systemUTC(), List.of())) {
       for (ApproverNotifier.Message message :
-          notifier.messages(config, Notice.test(node.ring(), people))) {
+          notifier.messages(config, Notice.test(node.ring(), config))) {
         results.add(send(message));
       }
     }

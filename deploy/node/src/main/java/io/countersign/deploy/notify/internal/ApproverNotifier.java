@@ -1,11 +1,14 @@
 package io.countersign.deploy.notify.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.countersign.coordinator.internal.notice.AnnouncedRequest;
+import io.countersign.coordinator.internal.notice.Announcement;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.evidence.SignedRequest;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -14,7 +17,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,64 +40,107 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   private static final String WHAT = "a notification";
 
   private final Path directory;
-  private final String ring;
+  private final List<Duration> pauses;
   private final Webhook webhook;
+  private final NoticeWriter writer;
+  private final Receipts receipts;
 
-  /** Reads the settings, off the caller's thread. */
+  /** Reads the settings and writes the notices, off the caller's thread. */
   private final DeliveryQueue notices;
 
-  /** Posts and mails have a queue each, so that a dead server does not delay the other kind. */
-  private final DeliveryQueue posts;
-
-  private final DeliveryQueue mails;
+  /** Each channel has a queue, so that a dead server does not delay the others. */
+  private final Map<String, DeliveryQueue> queues = new ConcurrentHashMap<>();
 
   /**
    * A notice on its way to one destination.
    *
+   * @param channel the setting that calls for it, such as {@code mail}
    * @param where the destination, without secrets
+   * @param people whom it tells
    */
-  public record Message(boolean isMail, String where, DeliveryQueue.Delivery delivery) {}
+  public record Message(
+      String channel, String where, List<String> people, DeliveryQueue.Delivery delivery) {}
+
+  private interface Dispatch {
+    void with(NotifyConfig config) throws InterruptedException;
+  }
 
   /**
-   * @param directory holds {@code notify.conf} and the webhook's secret
+   * @param directory holds {@code notify.conf}, the webhook's secret and the receipts
    */
   public ApproverNotifier(Path directory, String ring, Clock clock, List<Duration> pauses) {
     this.directory = directory;
-    this.ring = ring;
+    this.pauses = List.copyOf(pauses);
     this.webhook = new Webhook(clock);
+    this.writer = new NoticeWriter(ring);
+    this.receipts = new Receipts(directory.resolve("run").resolve("notified"), clock);
     this.notices = new DeliveryQueue("notify", CAPACITY, List.of(), LOG);
-    this.posts = new DeliveryQueue("notify-webhook", CAPACITY, pauses, LOG);
-    this.mails = new DeliveryQueue("notify-mail", CAPACITY, pauses, LOG);
   }
 
   @Override
-  public void waiting(Octets id, SigningRequest request, List<String> people) {
-    send(Notice.waiting(ring, id.hex(), request, people));
+  public void waiting(AnnouncedRequest request, Announcement announcement) {
+    // With reminders off, one becomes a first notice, for those who never got that.
+    Announcement first = new Announcement(announcement.people(), 0, announcement.mayBeRepeat());
+    dispatch(
+        config ->
+            unsent(config, request, config.reminders() ? announcement : first).forEach(this::send));
   }
 
   @Override
-  public void ended(
-      Octets id, SigningRequest request, String state, String reason, List<String> people) {
-    send(Notice.ended(ring, id.hex(), request, state));
+  public void ended(AnnouncedRequest request, String state) {
+    dispatch(config -> messages(config, writer.ended(request.signed(), state)).forEach(this::send));
   }
 
-  /** Queues a notice. Does not block. */
-  void send(Notice notice) {
-    offer(notices, "anyone", () -> dispatch(notice));
-  }
-
-  private void dispatch(Notice notice) throws IOException {
+  private void dispatch(Dispatch dispatch) {
     Path file = directory.resolve(NotifyConfig.FILE);
-    if (Files.notExists(file)) {
-      return;
-    }
-    try {
-      for (Message message : messages(NotifyConfig.read(file), notice)) {
-        offer(message.isMail() ? mails : posts, message.where(), message.delivery());
+    offer(
+        notices,
+        "anyone",
+        () -> {
+          try {
+            if (!Files.notExists(file)) {
+              dispatch.with(NotifyConfig.read(file));
+            }
+          } catch (ConfigException e) {
+            throw new IOException(e.getMessage(), e);
+          }
+        });
+  }
+
+  /** Returns the messages that were not delivered before a restart. Delivering one records that. */
+  List<Message> unsent(NotifyConfig config, AnnouncedRequest request, Announcement announcement)
+      throws InterruptedException {
+    SignedRequest signed = request.signed();
+    Notice notice = writer.waiting(request, announcement, config.consoles());
+    Set<String> delivered = announcement.mayBeRepeat() ? receipts.of(signed) : Set.of();
+    // Every coordinator derives the same id, so a receiver can drop what a takeover repeats.
+    String identity = notice.request() + announcement.reminder() + notice.people();
+    UUID id =
+        announcement.mayBeRepeat()
+            ? UUID.nameUUIDFromBytes(identity.getBytes(UTF_8))
+            : UUID.randomUUID();
+    List<Message> unsent = new ArrayList<>();
+    for (Message message : messages(config, notice, id)) {
+      String prefix = announcement.reminder() + " " + message.channel() + " " + message.where();
+      List<String> own = message.people().stream().map(person -> prefix + " " + person).toList();
+      if (!delivered.containsAll(own)) {
+        DeliveryQueue.Delivery recorded =
+            () -> {
+              message.delivery().attempt();
+              receipts.add(signed, own);
+            };
+        unsent.add(new Message(message.channel(), message.where(), message.people(), recorded));
       }
-    } catch (ConfigException e) {
-      throw new IOException(e.getMessage(), e);
     }
+    return unsent;
+  }
+
+  private void send(Message message) {
+    DeliveryQueue queue =
+        queues.computeIfAbsent(
+            message.channel(),
+            channel -> new DeliveryQueue("notify-" + channel, CAPACITY, pauses, LOG));
+    offer(queue, message.where(), message.delivery());
   }
 
   private static void offer(DeliveryQueue queue, String where, DeliveryQueue.Delivery delivery) {
@@ -101,15 +151,30 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
 
   /** Returns the messages that the settings call for, without sending them. */
   public List<Message> messages(NotifyConfig config, Notice notice) {
+    return messages(config, notice, UUID.randomUUID());
+  }
+
+  private List<Message> messages(NotifyConfig config, Notice notice, UUID id) {
     List<Message> messages = new ArrayList<>();
     if (config.webhook().isPresent()) {
       URI url = config.webhook().get();
-      String id = "msg_" + UUID.randomUUID();
       messages.add(
           new Message(
-              false,
+              "webhook",
               Webhook.origin(url),
-              () -> webhook.post(url, WebhookSecret.of(directory), id, Json.write(notice))));
+              notice.people(),
+              () ->
+                  webhook.post(url, WebhookSecret.of(directory), "msg_" + id, Json.write(notice))));
+    }
+    for (Map.Entry<String, URI> chat : new TreeMap<>(config.chats()).entrySet()) {
+      URI url = chat.getValue();
+      byte[] body = ChatMessage.of(notice).payload(chat.getKey());
+      messages.add(
+          new Message(
+              chat.getKey(),
+              Webhook.origin(url),
+              notice.people(),
+              () -> webhook.post(url, new byte[0], "", body)));
     }
     if (config.mail().isPresent()) {
       NotifyConfig.Mail mail = config.mail().get();
@@ -118,9 +183,15 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
         if (address != null) {
           messages.add(
               new Message(
-                  true,
+                  "mail",
                   address,
-                  () -> Mailer.send(mail, address, notice.subject(), notice.text(person))));
+                  List.of(person),
+                  () ->
+                      Mailer.send(
+                          mail,
+                          address,
+                          NoticeText.subject(notice),
+                          NoticeText.mail(notice, person))));
         }
       }
     }
@@ -131,7 +202,6 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   @Override
   public void close() {
     notices.close();
-    posts.close();
-    mails.close();
+    queues.values().forEach(DeliveryQueue::close);
   }
 }

@@ -1,20 +1,33 @@
 package io.countersign.deploy.notify.internal;
 
+import io.countersign.deploy.config.NotifyConfig;
+import io.countersign.deploy.review.internal.Headline;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * A notification about a request: the body of a webhook post, and the source of a mail. It never
- * holds the document.
+ * A notification about a request: the body of a webhook post, and the source of a mail or chat
+ * message. It never holds the document.
  *
  * @param v the format version, 1
- * @param event {@code request.waiting}, {@code request.ended} or {@code test}
+ * @param event {@code request.waiting}, {@code request.reminder}, {@code request.ended} or {@code
+ *     test}
  * @param request the request's id
  * @param name the document's name, which the requester chose
  * @param validUntil the end of the request's validity, in ISO 8601
  * @param people the people who can approve now
  * @param outcome how the request ended; otherwise empty
+ * @param summary the request's kind and one sentence
+ * @param note the requester's reason, or empty
+ * @param job the repository, branch and commit of the CI job that asks, as far as its token names
+ *     them
+ * @param links the request's address in each person's web console
  */
 public record Notice(
     int v,
@@ -26,75 +39,69 @@ public record Notice(
     String name,
     String validUntil,
     List<String> people,
-    String outcome) {
+    String outcome,
+    String summary,
+    String note,
+    Map<String, String> job,
+    Map<String, String> links) {
 
-  private static final String TEST = "test";
+  static final String WAITING = "request.waiting";
+  static final String REMINDER = "request.reminder";
+  static final String ENDED = "request.ended";
+  static final String TEST = "test";
 
   public Notice {
     people = List.copyOf(people);
+    job = Collections.unmodifiableMap(new LinkedHashMap<>(job));
+    links = Collections.unmodifiableMap(new TreeMap<>(links));
   }
 
-  /** Returns the notice that a request waits for people. */
-  public static Notice waiting(
-      String ring, String id, SigningRequest request, List<String> people) {
-    return of("request.waiting", ring, id, request, people, "");
+  /** Returns a notice that tests the settings. It links to every console. */
+  public static Notice test(String ring, NotifyConfig config) {
+    List<String> people =
+        config.mail().stream().flatMap(mail -> mail.to().keySet().stream()).sorted().toList();
+    Map<String, String> links = new TreeMap<>();
+    config.consoles().forEach((name, origin) -> links.put(name, origin + "/"));
+    return new Notice(
+        1,
+        TEST,
+        ring,
+        "",
+        "",
+        "",
+        "",
+        "",
+        people,
+        "",
+        "Test of approval notifications",
+        "",
+        Map.of(),
+        links);
   }
 
-  /** Returns the notice that a request which waited for people has ended. It goes to no mailbox. */
-  public static Notice ended(String ring, String id, SigningRequest request, String outcome) {
-    return of("request.ended", ring, id, request, List.of(), outcome);
-  }
-
-  /** Returns a notice that tests the settings. */
-  public static Notice test(String ring, List<String> people) {
-    return new Notice(1, TEST, ring, "", "", "", "", "", people, "");
-  }
-
-  private static Notice of(
+  static Notice of(
       String event,
       String ring,
-      String id,
-      SigningRequest request,
+      SignedRequest signed,
+      Headline headline,
       List<String> people,
+      Map<String, String> links,
       String outcome) {
+    SigningRequest request = signed.request();
     return new Notice(
         1,
         event,
         ring,
-        id,
+        signed.id().hex(),
         request.requester(),
         request.key(),
         request.name(),
         Instant.ofEpochSecond(request.notAfter()).toString(),
         people,
-        outcome);
-  }
-
-  /** Returns a mail's subject. It has none of the requester's free text. */
-  String subject() {
-    return event.equals(TEST)
-        ? "[%s] Test of approval notifications".formatted(ring)
-        : "[%s] %s asks for a signature with key %s".formatted(ring, requester, key);
-  }
-
-  /** Returns the text of the mail to one person. */
-  String text(String person) {
-    if (event.equals(TEST)) {
-      return "Ring %s will write to this address when a request waits for %s.\n"
-          .formatted(ring, person);
-    }
-    return """
-    A request in ring %s waits for %s.
-
-    Requester:    %s
-    Key:          %s
-    Document:     "%s"
-    Valid until:  %s
-
-    Anyone can forge a mail. Read the verified request on your own machine, then decide:
-
-        countersign inbox %s
-    """
-        .formatted(ring, person, requester, key, name, validUntil, request);
+        outcome,
+        headline.text(),
+        request.note(),
+        Map.of(),
+        links);
   }
 }

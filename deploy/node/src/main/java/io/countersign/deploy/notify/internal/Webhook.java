@@ -16,7 +16,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** Posts JSON to a URL, signed as Standard Webhooks specifies. For one thread at a time. */
+/** Posts JSON to a URL, signed as Standard Webhooks specifies. Thread-safe. */
 public final class Webhook {
   private static final String HMAC = "HmacSHA256";
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -85,7 +85,7 @@ public final class Webhook {
     }
   }
 
-  private HttpClient client() {
+  private synchronized HttpClient client() {
     HttpClient made = client;
     if (made == null) {
       made =

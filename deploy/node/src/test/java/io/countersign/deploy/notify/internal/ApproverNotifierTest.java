@@ -8,10 +8,18 @@ import com.icegreen.greenmail.util.GreenMail;
 import com.icegreen.greenmail.util.ServerSetup;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
+import io.countersign.coordinator.internal.notice.AnnouncedRequest;
+import io.countersign.coordinator.internal.notice.Announcement;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.testing.TestDelegation;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,41 +28,70 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Notifications against an SMTP server and a web server on loopback. */
 class ApproverNotifierTest {
-  private static final String ID = "ab".repeat(32);
-  private static final Notice WAITING =
-      Notice.waiting(
-          "harbour",
-          ID,
-          new SigningRequest(
-              1,
-              "main",
-              "document",
-              "RSASSA-PKCS1-v1_5-SHA256",
-              "any",
-              ID,
-              5,
-              "Größe %s.txt",
-              "content",
-              "pipeline",
-              1,
-              86_401,
-              "cd".repeat(16)),
-          List.of("ada", "bo"));
+  private static final TestRing RING = TestRing.of(2, 3, 2, 2).copy();
+  private static final Clock CLOCK = Clock.fixed(Instant.ofEpochSecond(1), ZoneOffset.UTC);
+  private static final AnnouncedRequest REQUEST = request("Größe %s.txt", "Release 2.4", 86_401);
+  private static final String ID = REQUEST.signed().id().hex();
+  private static final Announcement FIRST =
+      new Announcement(Map.of("ada", "ada", "bo", "desk"), 0, true);
+
+  private static AnnouncedRequest request(String name, String note, long notAfter) {
+    SigningRequest request =
+        new SigningRequest(
+            1,
+            "main",
+            "document",
+            "RSASSA-PKCS1-v1_5-SHA256",
+            "any",
+            "ab".repeat(32),
+            5,
+            name,
+            "digest",
+            "pipeline",
+            1,
+            notAfter,
+            "cd".repeat(16));
+    var signer = RING.identity(TestRing.REQUESTER);
+    SignedRequest signed =
+        SignedRequest.sign(request.withNote(note), signer.publicKey().serial(), signer::sign);
+    return new AnnouncedRequest(
+        RING.ring(),
+        signed,
+        Optional.empty(),
+        () -> CompletableFuture.failedFuture(new IOException("the CA database is down")));
+  }
+
+  @BeforeAll
+  static void serveAdaInAConsole() {
+    TestPeople people = new TestPeople(RING);
+    Ring ring = RING.ring();
+    people.take(ring, people.handOver(ring, "bo", "cy"));
+    people.take(
+        ring,
+        new TestDelegation(people, ring)
+            .addServed(RingChange.of(ring), "ada", "agents-1", List.of("device-1")));
+  }
 
   @TempDir Path directory;
   private GreenMail smtp;
@@ -67,9 +104,7 @@ class ApproverNotifierTest {
     ServerSetup setup = new ServerSetup(0, "127.0.0.1", "smtp");
     setup.setServerStartupTimeout(60_000);
     smtp = new GreenMail(setup);
-    notifier =
-        new ApproverNotifier(
-            directory, "harbour", Clock.systemUTC(), List.of(Duration.ofMillis(1)));
+    notifier = new ApproverNotifier(directory, "harbour", CLOCK, List.of(Duration.ofMillis(1)));
   }
 
   @AfterEach
@@ -86,6 +121,7 @@ class ApproverNotifierTest {
     smtp.start();
     return configure(
         """
+        consoles { agents-1 = "https://Console.example.org/", bo = "http://localhost:8080" }
         mail {
           server { host = "127.0.0.1", port = %d }
           security = %s
@@ -100,23 +136,86 @@ class ApproverNotifierTest {
   void mailsOnlyTheAwaitedPeopleWhoHaveAnAddress() throws Exception {
     NotifyConfig config = configureMail("none");
 
-    notifier.send(WAITING);
+    assertThat(notifier.unsent(config, REQUEST, FIRST)).hasSize(1);
 
-    assertThat(notifier.messages(config, WAITING)).hasSize(1);
+    notifier.waiting(REQUEST, FIRST);
+
     assertThat(smtp.waitForIncomingEmail(60_000, 1)).isTrue();
     MimeMessage mail = smtp.getReceivedMessages()[0];
     assertThat(mail.getHeader("To")).containsExactly("ada@example.org");
-    assertThat(mail.getSubject())
-        .isEqualTo("[harbour] pipeline asks for a signature with key main");
-    assertThat((String) mail.getContent()).contains("\"Größe %s.txt\"", "countersign inbox " + ID);
+    assertThat(mail.getSubject()).isEqualTo("[harbour] Document: sign \"Größe %s.txt\"");
+    assertThat((String) mail.getContent())
+        .startsWith("Document: sign \"Größe %s.txt\"")
+        .contains(
+            "pipeline says: \"Release 2.4\"",
+            " https://console.example.org/#/request/" + ID + "\r\n",
+            "countersign inbox " + ID)
+        .doesNotContain("localhost");
+  }
+
+  @Test
+  void keepsARequestersAddressesAndEncodedWordsInert() throws Exception {
+    AnnouncedRequest request =
+        request("=?UTF-8?Q?other?=", "See https://a.example or b.example/login", 600);
+
+    notifier.unsent(configureMail("none"), request, FIRST).get(0).delivery().attempt();
+
+    MimeMessage mail = smtp.getReceivedMessages()[0];
+    assertThat(mail.getSubject()).contains("= ?UTF-8?Q?other");
+    assertThat((String) mail.getContent())
+        .contains("https[:]//a[.]example or b[.]example/login")
+        .containsOnlyOnce("://");
+  }
+
+  @Test
+  void repeatsNothingAfterARestartButStillReminds() throws Exception {
+    NotifyConfig config = configureMail("none");
+    Announcement reminder = new Announcement(FIRST.people(), 1, true);
+    notifier.unsent(config, REQUEST, FIRST).get(0).delivery().attempt();
+
+    try (var restarted = new ApproverNotifier(directory, "harbour", CLOCK, List.of())) {
+      assertThat(restarted.unsent(config, REQUEST, FIRST)).isEmpty();
+      assertThat(restarted.unsent(config, REQUEST, new Announcement(FIRST.people(), 0, false)))
+          .hasSize(1);
+      restarted.unsent(config, REQUEST, reminder).get(0).delivery().attempt();
+      assertThat(restarted.unsent(config, REQUEST, reminder)).isEmpty();
+    }
+    assertThat(smtp.getReceivedMessages()[1].getSubject()).endsWith("(reminder)");
+  }
+
+  @Test
+  void withoutRemindersTellsOnlyThoseWhoWereNeverTold() throws Exception {
+    notifier.unsent(configureMail("none"), REQUEST, FIRST).get(0).delivery().attempt();
+    configure(Files.readString(directory.resolve(NotifyConfig.FILE)) + "reminders = false");
+
+    notifier.waiting(REQUEST, new Announcement(Map.of("ada", "ada", "cy", "cy"), 1, true));
+
+    assertThat(smtp.waitForIncomingEmail(60_000, 2)).isTrue();
+    assertThat(smtp.getReceivedMessages())
+        .extracting(mail -> mail.getHeader("To")[0])
+        .containsExactlyInAnyOrder("ada@example.org", "cy@example.org");
+  }
+
+  @Test
+  void forgetsTheReceiptsOfExpiredRequests() {
+    Receipts receipts = new Receipts(directory, Clock.offset(CLOCK, Duration.ofHours(1)));
+    SignedRequest expired = request("old", "", 600).signed();
+
+    receipts.add(expired, List.of("one"));
+    receipts.add(REQUEST.signed(), List.of("two"));
+
+    assertThat(receipts.of(expired)).isEmpty();
+    assertThat(receipts.of(REQUEST.signed())).containsExactly("two");
   }
 
   @Test
   void sendsNothingInClearToAServerWithoutStartTls() throws Exception {
-    ApproverNotifier.Message mail = notifier.messages(configureMail("starttls"), WAITING).get(0);
+    ApproverNotifier.Message mail =
+        notifier.unsent(configureMail("starttls"), REQUEST, FIRST).get(0);
 
     assertThatThrownBy(mail.delivery()::attempt).hasMessageContaining("STARTTLS is required");
     assertThat(smtp.getReceivedMessages()).isEmpty();
+    assertThat(directory.resolve("run/notified")).doesNotExist();
   }
 
   @Test
@@ -139,8 +238,12 @@ class ApproverNotifierTest {
         });
     web.start();
     try {
-      configure("webhook = \"http://127.0.0.1:" + web.getAddress().getPort() + "/hook\"");
-      notifier.send(WAITING);
+      NotifyConfig config =
+          configure(
+              "consoles.bo = \"http://localhost:8080\", webhook = \"http://127.0.0.1:"
+                  + web.getAddress().getPort()
+                  + "/hook\"");
+      notifier.waiting(REQUEST, FIRST);
       Post first = posts.poll(60, TimeUnit.SECONDS);
       Post second = posts.poll(60, TimeUnit.SECONDS);
 
@@ -153,7 +256,29 @@ class ApproverNotifierTest {
           .isEqualTo(
               "v1,"
                   + Base64.getEncoder().encodeToString(mac.doFinal(second.body().getBytes(UTF_8))));
-      assertThat(Json.read("test", second.body().getBytes(UTF_8), Notice.class)).isEqualTo(WAITING);
+      assertThat(Json.read("test", second.body().getBytes(UTF_8), Notice.class))
+          .isEqualTo(
+              new Notice(
+                  1,
+                  "request.waiting",
+                  "harbour",
+                  ID,
+                  "pipeline",
+                  "main",
+                  "Größe %s.txt",
+                  "1970-01-02T00:00:01Z",
+                  List.of("ada", "bo"),
+                  "",
+                  "Document: sign \"Größe %s.txt\"",
+                  "Release 2.4",
+                  Map.of(),
+                  Map.of("bo", "http://localhost:8080/#/request/" + ID + "/desk")));
+
+      try (var standby =
+          new ApproverNotifier(directory.resolve("standby"), "harbour", CLOCK, List.of())) {
+        standby.unsent(config, REQUEST, FIRST).get(0).delivery().attempt();
+      }
+      assertThat(posts.poll(60, TimeUnit.SECONDS).headers().getFirst("webhook-id")).isEqualTo(id);
     } finally {
       web.stop(0);
     }
@@ -166,6 +291,7 @@ class ApproverNotifierTest {
                 configure(
                     """
                     webhook = "ftp://example.org"
+                    teams = "general", consoles { ada = "http://example.org" }
                     mail {
                       server { host = localhost, port = 25 }
                       security = none, user = ring, password-file = smtp.password
@@ -176,6 +302,8 @@ class ApproverNotifierTest {
         .isInstanceOf(ConfigException.class)
         .hasMessageContainingAll(
             "webhook must be http",
+            "teams must be http",
+            "consoles.ada: need https",
             "travels in clear",
             "mail.from must be",
             "mail.to.ada must be",

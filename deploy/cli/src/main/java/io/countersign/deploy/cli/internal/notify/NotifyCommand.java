@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     name = "test-notify",
     description = {
       "Test a coordinator's notifications.",
-      "The command reads notify.conf, next to node.conf, and sends a test message to its webhook"
+      "The command reads notify.conf, next to node.conf, and sends a test message to each webhook"
           + " and to each mail address. Run it as the coordinator's user, because it creates"
           + " webhook.secret if that is missing.",
       "Exit codes: 0 all were accepted; 1 a problem with the files; 2 a server refused or is"

@@ -1,0 +1,102 @@
+package io.countersign.deploy.notify.internal;
+
+import io.countersign.protocol.evidence.internal.Remarks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The wording of a notice for people, as plain text. Mail and chat programs turn addresses into
+ * links, so those in a requester's text are defanged, as in {@code https[:]//example[.]org}.
+ */
+final class NoticeText {
+  /** Slack takes 3,000 characters, and its escapes have up to five for one. */
+  private static final int MAX_LINE = 590;
+
+  /** A scheme with its host, or a host name with a path. */
+  private static final Pattern ADDRESS = Pattern.compile("://[^\\s/]*|\\.\\p{L}{2,}(:[0-9]+)?/");
+
+  private NoticeText() {}
+
+  static String title(Notice notice) {
+    return line(
+        switch (notice.event()) {
+          case Notice.REMINDER -> notice.summary() + " (reminder)";
+          case Notice.ENDED -> notice.summary() + " (" + notice.outcome() + ")";
+          default -> notice.summary();
+        });
+  }
+
+  /** Returns the lines below the title, for a message to these people. */
+  static List<String> details(Notice notice, List<String> people) {
+    if (notice.event().equals(Notice.TEST)) {
+      return List.of("Ring %s will write here when a request waits.".formatted(notice.ring()));
+    }
+    if (notice.event().equals(Notice.ENDED)) {
+      return List.of(
+          "Request %s in ring %s needs nobody now.".formatted(notice.request(), notice.ring()));
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "%s asks, for key %s of ring %s."
+            .formatted(notice.requester(), notice.key(), notice.ring()));
+    if (!notice.note().isEmpty()) {
+      lines.add(notice.requester() + " says: " + Remarks.quoted(notice.note()));
+    }
+    notice.job().forEach((label, value) -> lines.add("CI " + label + ": " + value));
+    lines.add(
+        "It expires at %s, and waits for %s."
+            .formatted(notice.validUntil(), String.join(", ", people)));
+    return lines.stream().map(NoticeText::line).toList();
+  }
+
+  /** Returns the command that shows the request, while there is one to decide. */
+  static Optional<String> command(Notice notice) {
+    return List.of(Notice.WAITING, Notice.REMINDER).contains(notice.event())
+        ? Optional.of("countersign inbox " + notice.request())
+        : Optional.empty();
+  }
+
+  static String subject(Notice notice) {
+    // Mail programs decode what follows "=?" (RFC 2047).
+    return "[%s] %s".formatted(notice.ring(), title(notice).replace("=?", "= ?"));
+  }
+
+  /** Returns the text of the mail to one person. */
+  static String mail(Notice notice, String person) {
+    List<String> paragraphs = new ArrayList<>();
+    paragraphs.add(title(notice));
+    paragraphs.add(String.join("\n", details(notice, List.of(person))));
+    if (notice.event().equals(Notice.TEST)) {
+      paragraphs.add("This is the address of " + person + ".");
+      notice.links().forEach((name, link) -> paragraphs.add("Console of " + name + ": " + link));
+    } else {
+      paragraphs.add("Anyone can forge a mail. Read the verified request, then decide.");
+      String link = notice.links().get(person);
+      if (link != null) {
+        paragraphs.add("In your console (check its address before you sign in):\n\n    " + link);
+      }
+      command(notice).ifPresent(command -> paragraphs.add("In a terminal:\n\n    " + command));
+    }
+    return String.join("\n\n", paragraphs) + "\n";
+  }
+
+  private static String line(String text) {
+    String defanged =
+        ADDRESS
+            .matcher(text.replaceAll("\\R", " "))
+            .replaceAll(
+                address ->
+                    Matcher.quoteReplacement(
+                        address.group().replace(":", "[:]").replace(".", "[.]")));
+    return cut(defanged, MAX_LINE);
+  }
+
+  static String cut(String text, int codePoints) {
+    return text.codePointCount(0, text.length()) <= codePoints
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, codePoints)) + "...";
+  }
+}

@@ -1,0 +1,76 @@
+package io.countersign.deploy.notify.internal;
+
+import io.countersign.coordinator.internal.ca.CrlContext;
+import io.countersign.coordinator.internal.notice.AnnouncedRequest;
+import io.countersign.coordinator.internal.notice.Announcement;
+import io.countersign.deploy.review.internal.Headline;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The source of {@link Notice}s about requests: it adds headlines and links. Not thread-safe. */
+final class NoticeWriter {
+  private static final int MAX_HEADLINES = 1024;
+  private static final int LOOKUP_SECONDS = 5;
+
+  private final String ring;
+
+  /** Kept for the notice of the end, when the content is gone. The oldest comes first. */
+  private final Map<Octets, Headline> headlines = new LinkedHashMap<>();
+
+  NoticeWriter(String ring) {
+    this.ring = ring;
+  }
+
+  Notice waiting(AnnouncedRequest request, Announcement announcement, Map<String, URI> consoles)
+      throws InterruptedException {
+    SignedRequest signed = request.signed();
+    Headline headline = Headline.of(request.ring(), signed, request.content(), crlContext(request));
+    headlines.put(signed.id(), headline);
+    if (headlines.size() > MAX_HEADLINES) {
+      headlines.remove(headlines.keySet().iterator().next());
+    }
+    Map<String, String> links = new TreeMap<>();
+    announcement
+        .people()
+        .forEach(
+            (person, principal) -> {
+              String page =
+                  "/#/request/"
+                      + signed.id().hex()
+                      + (principal.equals(person) ? "" : "/" + principal);
+              Optional.ofNullable(consoles.get(person))
+                  .or(
+                      () ->
+                          request.ring().policy().delegations().servedBy(person).map(consoles::get))
+                  .ifPresent(origin -> links.put(person, origin + page));
+            });
+    String event = announcement.reminder() > 0 ? Notice.REMINDER : Notice.WAITING;
+    return Notice.of(
+        event, ring, signed, headline, List.copyOf(announcement.people().keySet()), links, "");
+  }
+
+  /** Returns the notice of the end, which names no people and so goes to no mailbox. */
+  Notice ended(SignedRequest signed, String outcome) {
+    Headline headline =
+        Optional.ofNullable(headlines.remove(signed.id()))
+            .orElseGet(() -> Headline.of(signed.request()));
+    return Notice.of(Notice.ENDED, ring, signed, headline, List.of(), Map.of(), outcome);
+  }
+
+  private static CrlContext crlContext(AnnouncedRequest request) throws InterruptedException {
+    try {
+      return request.crl().get().toCompletableFuture().get(LOOKUP_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException databaseUnavailable) {
+      return CrlContext.NONE; // The headline then lacks the certificates' names.
+    }
+  }
+}
