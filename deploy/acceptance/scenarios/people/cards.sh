@@ -1,9 +1,15 @@
 # shellcheck shell=bash disable=SC2154
-# Each person makes a card: bo on a SoftHSM2 token, the others in files. A card is never overwritten, and its PIN can be changed.
+# Each person makes a card: bo on a SoftHSM2 token, dee of the keys on one that is laid out as PIV slots, the others in files.
+# A card is never overwritten, and its PIN can be changed.
 use_softhsm
 mkdir "$people"
 echo 'first long secret' >old.pin
-for label in 'my token' other; do new_token "$label" "$(cat old.pin)"; done
+new_token 'my token' "$(cat old.pin)"
+echo 246813 >"$people/dee.pin"
+new_token piv 246813
+piv_key() { must pkcs11-tool --module "$softhsm" --token-label piv --login --pin 246813 --keypairgen "$@"; }
+piv_key --id 02 --label 'Private key for Digital Signature' --key-type rsa:2048 --usage-sign --always-auth
+piv_key --id 03 --label 'Private key for Key Management' --key-type EC:prime256v1 --usage-derive
 echo 'pkcs11:token=my%20token' >"$people/bo.uri"
 
 for name in ada bo; do
@@ -20,5 +26,6 @@ says 1 'never overwritten' at ada card enrol --output "$people/ada.card" --force
 says 1 'several tokens' cs card show --card pkcs11:
 must pkcs11-tool --module "$softhsm" --token-label 'my token' --pin "$(cat "$people/bo.pin")" -O --type privkey
 [ "$(grep -c 'always sensitive, never extractable, local' said)" -eq 2 ] || fail "$(cat said)"
-new_cards cy dee
-cheapen ada cy dee
+says 0 RSA-2048 at dee card adopt dee --token pkcs11:token=piv --output "$people/dee.enrol"
+new_cards cy
+cheapen ada cy

@@ -25,7 +25,7 @@ record CardKeys(KeyPair signature, KeyPair agreement) {
     return new CardKeys(rsa.generateKeyPair(), agreementKey(ec));
   }
 
-  private static KeyPair agreementKey(KeyPairGenerator ec) throws GeneralSecurityException {
+  static KeyPair agreementKey(KeyPairGenerator ec) throws GeneralSecurityException {
     ec.initialize(new ECGenParameterSpec("secp256r1"));
     return ec.generateKeyPair();
   }

@@ -112,6 +112,11 @@ record FileLocation(Path path, SealedCard.Cost cost) implements CardLocation {
       throw new CardException("card " + path + " cannot be read: " + Causes.of(e), e);
     }
     String text = new String(content, StandardCharsets.UTF_8);
+    if (text.contains('"' + AdoptedCard.TYPE + '"')) {
+      throw new CardException(
+          path
+              + " names keys on a token, which a node cannot host: use a file from 'countersign card new'");
+    }
     if (text.contains(Enrolment.LABEL)) {
       throw new CardException(path + " is an enrolment request: name the card that it came from");
     }

@@ -39,6 +39,12 @@ final class TokenFailure {
     if (code.contains("CKR_PIN_")) {
       return "does not accept a PIN of this length or with these characters: see its manual";
     }
+    if (code.contains("CKR_USER_NOT_LOGGED_IN")) {
+      return "did not allow the use of its key: run the command again, and touch the token if it blinks";
+    }
+    if (code.contains("CKR_KEY_FUNCTION_NOT_PERMITTED")) {
+      return "forbids this use of its key: choose an RSA key that may sign, and a P-256 key that may derive";
+    }
     if (Stream.of("REMOVED", "removed", "NOT_PRESENT", "HANDLE_INVALID", "SESSION_CLOSED")
         .anyMatch(code::contains)) {
       return "was removed: insert it and run the command again";

@@ -70,10 +70,16 @@ record TokenLocation(TokenUri uri) implements CardLocation {
       if (generate) {
         session.generate(name);
       }
-      return new UnlockedCard(name, session.keys(name), session);
+      return session.card(name);
     } catch (GeneralSecurityException | ProviderException | IllegalStateException e) {
       session.close();
-      throw session.failure(e);
+      CardException failure = session.failure(e);
+      throw generate
+          ? new CardException(
+              failure.getMessage()
+                  + ". A PIV token makes keys only with its own tool: see 'countersign card adopt'",
+              e)
+          : failure;
     }
   }
 
@@ -114,7 +120,7 @@ record TokenLocation(TokenUri uri) implements CardLocation {
   }
 
   /** Reads the token's flags again, since the failure may have locked it. */
-  private CardException failure(Cryptoki.Token token, Exception cause) {
+  CardException failure(Cryptoki.Token token, Exception cause) {
     try {
       return TokenFailure.of(uri.select(module().tokens()), cause);
     } catch (CardException | ProviderException gone) {
@@ -135,7 +141,7 @@ record TokenLocation(TokenUri uri) implements CardLocation {
     if (holders.size() != 1) {
       throw new CardException(
           holders.isEmpty()
-              ? "the token holds no such card: check the name, or run 'countersign card new'"
+              ? "the token holds no such card: check the name, or run 'countersign card new'. For a PIV token, name the file that 'countersign card adopt' writes"
               : "the token holds the cards of " + holders + ": add object=NAME to the URI");
     }
     String holder = holders.get(0);
@@ -179,7 +185,7 @@ record TokenLocation(TokenUri uri) implements CardLocation {
     }
   }
 
-  private Cryptoki module() {
+  Cryptoki module() {
     return Cryptoki.of(uri.library());
   }
 }

@@ -23,7 +23,7 @@ import javax.security.auth.login.LoginException;
  * A login to one token through SunPKCS11. A login belongs to the whole process, so keep one session
  * for each token at a time.
  */
-final class TokenSession implements UnlockedCard.Holder {
+final class TokenSession {
   /** Follows the approver's name in the label of the agreement key. No name contains a dot. */
   static final String AGREEMENT = ".agreement";
 
@@ -71,7 +71,7 @@ final class TokenSession implements UnlockedCard.Holder {
       bytes[i] = (char) (pin[i] & 0xff);
     }
     try {
-      provider = (AuthProvider) sun.configure(CONFIGURATION.formatted(uri.library(), slot));
+      provider = (AuthProvider) sun.configure(CONFIGURATION.formatted(uri.modulePath(), slot));
       store = KeyStore.getInstance("PKCS11", provider);
       store.load(null, bytes);
     } catch (GeneralSecurityException
@@ -102,8 +102,10 @@ final class TokenSession implements UnlockedCard.Holder {
     store.setKeyEntry(label, pair.getPrivate(), null, chain);
   }
 
-  CardKeys keys(String name) throws GeneralSecurityException {
-    return new CardKeys(pair(name), pair(name + AGREEMENT));
+  /** Returns the card, which closes this session. */
+  UnlockedCard card(String name) throws GeneralSecurityException {
+    CardKeys keys = new CardKeys(pair(name), pair(name + AGREEMENT));
+    return new ProviderKeys(keys, provider(), explain, this::close).card(name);
   }
 
   private KeyPair pair(String label) throws GeneralSecurityException {
@@ -117,18 +119,15 @@ final class TokenSession implements UnlockedCard.Holder {
     return CardCertificate.issuedByOthers(store.getCertificateChain(name));
   }
 
-  @Override
-  public Optional<Provider> provider() {
+  private Optional<Provider> provider() {
     return Optional.of(provider);
   }
 
-  @Override
-  public CardException failure(Exception cause) {
+  CardException failure(Exception cause) {
     return explain.apply(cause);
   }
 
-  @Override
-  public void close() {
+  void close() {
     try {
       provider.logout();
     } catch (LoginException | ProviderException removed) {

@@ -3,13 +3,16 @@ package io.countersign.agent.internal;
 import io.countersign.agent.CardException;
 import io.countersign.protocol.engine.internal.Cryptoki;
 import io.countersign.protocol.internal.text.Printable;
+import java.io.File;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -25,7 +28,7 @@ record TokenUri(Path library, Map<String, String> attributes) {
       List.of("token", "serial", "manufacturer", "model", "object", "module-path");
 
   /** Excludes what SunPKCS11's configuration would interpret inside quotation marks. */
-  private static final Pattern PLAIN_PATH = Pattern.compile("/[^\"\\\\$\\p{Cc}]+");
+  private static final Pattern PLAIN_PATH = Pattern.compile("[^\"\\\\$\\p{Cc}]+");
 
   static boolean isOne(String text) {
     return text.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
@@ -43,13 +46,14 @@ record TokenUri(Path library, Map<String, String> attributes) {
         add(attributes, part.split("=", 2));
       }
     }
-    String module = attributes.getOrDefault("module-path", defaultModule);
+    String module =
+        attributes.getOrDefault("module-path", defaultModule).replace(File.separatorChar, '/');
     if (module.isEmpty()) {
       throw new CardException(
           "name the token's PKCS#11 library: add ?module-path=FILE to the URI, or set $"
               + MODULE_VARIABLE);
     }
-    if (!PLAIN_PATH.matcher(module).matches()) {
+    if (!PLAIN_PATH.matcher(module).matches() || !new File(module).isAbsolute()) {
       throw new CardException(
           "the PKCS#11 library needs an absolute path without \", \\, $ or control characters");
     }
@@ -77,6 +81,27 @@ record TokenUri(Path library, Map<String, String> attributes) {
     if (attributes.put(name, value) != null) {
       throw new CardException("the PKCS#11 URI has " + name + " twice: remove one");
     }
+  }
+
+  /** Returns the library's path with forward slashes, also on Windows. */
+  String modulePath() {
+    return library.toString().replace(File.separatorChar, '/');
+  }
+
+  /** Returns this URI with its library and the token's serial number, so that it stands alone. */
+  String pinnedTo(Cryptoki.Token token) {
+    Map<String, String> path = new TreeMap<>(attributes);
+    path.remove("module-path");
+    path.put("serial", token.serial());
+    return path.entrySet().stream()
+        .map(one -> one.getKey() + "=" + escape(one.getValue()))
+        .collect(
+            Collectors.joining(
+                ";", SCHEME, "?module-path=" + escape(modulePath()).replace("%2F", "/")));
+  }
+
+  private static String escape(String value) {
+    return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   /** Returns the label of the signature key, which is the approver's name, or empty. */

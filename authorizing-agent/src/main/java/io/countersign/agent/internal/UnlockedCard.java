@@ -5,7 +5,6 @@ import io.countersign.agent.CardException;
 import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.internal.text.Causes;
 import java.security.GeneralSecurityException;
-import java.security.Provider;
 import java.security.ProviderException;
 import java.security.Signature;
 import java.security.SignatureException;
@@ -13,7 +12,7 @@ import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import javax.crypto.KeyAgreement;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +20,13 @@ import org.jspecify.annotations.Nullable;
  * returns it, because a faulty one could reveal the key's primes. Thread-safe.
  */
 final class UnlockedCard implements ApproverCard {
-  private static final String RS256 = "SHA256withRSA";
+  static final String RS256 = "SHA256withRSA";
 
-  /** The store of the private keys. */
-  interface Holder {
-    /** Returns the provider that operates on the keys, or empty for the default. */
-    Optional<Provider> provider();
+  /** The operations of the private keys. They may also throw {@link ProviderException}. */
+  interface PrivateKeys {
+    byte[] sign(byte[] message) throws GeneralSecurityException;
+
+    byte[] agree(ECPublicKey peer) throws GeneralSecurityException;
 
     /** Explains a failed operation. */
     CardException failure(Exception cause);
@@ -35,36 +35,17 @@ final class UnlockedCard implements ApproverCard {
   }
 
   private final PublicCard shown;
-  private final Holder holder;
-  private final AtomicReference<@Nullable CardKeys> keys;
+  private final AtomicReference<@Nullable PrivateKeys> keys;
 
-  UnlockedCard(String name, CardKeys keys, Holder holder) {
-    this.shown =
-        new PublicCard(
-            name,
-            (RSAPublicKey) keys.signature().getPublic(),
-            Optional.of(keys.agreement().getPublic()));
-    this.holder = holder;
+  UnlockedCard(PublicCard shown, PrivateKeys keys) {
+    this.shown = shown;
     this.keys = new AtomicReference<>(keys);
   }
 
   static UnlockedCard inMemory(String name, CardKeys keys) {
-    return new UnlockedCard(name, keys, new Memory(name));
-  }
-
-  private record Memory(String name) implements Holder {
-    @Override
-    public Optional<Provider> provider() {
-      return Optional.empty();
-    }
-
-    @Override
-    public CardException failure(Exception cause) {
-      return new CardException("the card of " + name + " failed: " + Causes.of(cause), cause);
-    }
-
-    @Override
-    public void close() {}
+    Function<Exception, CardException> explain =
+        cause -> new CardException("the card of " + name + " failed: " + Causes.of(cause), cause);
+    return new ProviderKeys(keys, Optional.empty(), explain, () -> {}).card(name);
   }
 
   @Override
@@ -79,15 +60,9 @@ final class UnlockedCard implements ApproverCard {
 
   @Override
   public byte[] sign(byte[] message) {
+    PrivateKeys open = keys();
     try {
-      Optional<Provider> provider = holder.provider();
-      Signature signer =
-          provider.isPresent()
-              ? Signature.getInstance(RS256, provider.get())
-              : Signature.getInstance(RS256);
-      signer.initSign(keys().signature().getPrivate());
-      signer.update(message);
-      byte[] signature = signer.sign();
+      byte[] signature = open.sign(message);
       Signature verifier = Signature.getInstance(RS256);
       verifier.initVerify(publicKey());
       verifier.update(message);
@@ -96,7 +71,7 @@ final class UnlockedCard implements ApproverCard {
       }
       return signature;
     } catch (GeneralSecurityException | ProviderException e) {
-      throw holder.failure(e);
+      throw open.failure(e);
     }
   }
 
@@ -115,23 +90,17 @@ final class UnlockedCard implements ApproverCard {
     public byte[] sharedSecret(ECPublicKey peer) {
       // A token may not check that the point is on the curve, and would then leak its key.
       IdentityPublicKey unused = IdentityPublicKey.fromSpki(peer.getEncoded());
+      PrivateKeys open = keys();
       try {
-        Optional<Provider> provider = holder.provider();
-        KeyAgreement ecdh =
-            provider.isPresent()
-                ? KeyAgreement.getInstance("ECDH", provider.get())
-                : KeyAgreement.getInstance("ECDH");
-        ecdh.init(keys().agreement().getPrivate());
-        ecdh.doPhase(peer, true);
-        return ecdh.generateSecret();
+        return open.agree(peer);
       } catch (GeneralSecurityException | ProviderException e) {
-        throw holder.failure(e);
+        throw open.failure(e);
       }
     }
   }
 
-  private CardKeys keys() {
-    CardKeys open = keys.get();
+  private PrivateKeys keys() {
+    PrivateKeys open = keys.get();
     if (open == null) {
       throw new IllegalStateException("the card of " + name() + " was closed");
     }
@@ -140,8 +109,9 @@ final class UnlockedCard implements ApproverCard {
 
   @Override
   public void close() {
-    if (keys.getAndSet(null) != null) {
-      holder.close();
+    PrivateKeys open = keys.getAndSet(null);
+    if (open != null) {
+      open.close();
     }
   }
 

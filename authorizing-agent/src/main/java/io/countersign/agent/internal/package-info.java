@@ -7,7 +7,8 @@
  *       and {@code CardFile}, which is PKCS#12.
  *   <li>Smart cards and HSMs: {@code TokenUri} selects a token, {@code TokenLocation} manages the
  *       keys on it, and {@code TokenSession} is a login through SunPKCS11.
- *   <li>{@code UnlockedCard} signs and agrees on keys for both.
+ *   <li>PIV tokens: {@code AdoptedLocation} uses existing keys, which an {@code AdoptedCard} names.
+ *   <li>{@code UnlockedCard} signs and agrees on keys for all of them.
  * </ul>
  */
 @NullMarked

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TokenTest {
-  private static final String SOFTHSM = "/usr/lib/softhsm/libsofthsm2.so";
+  static final String SOFTHSM = "/usr/lib/softhsm/libsofthsm2.so";
 
   @ParameterizedTest
   @CsvSource({
@@ -107,7 +107,7 @@ class TokenTest {
     }
   }
 
-  private static void run(Path folder, String... command) throws Exception {
+  static void run(Path folder, String... command) throws Exception {
     Path log = folder.resolve("log");
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());

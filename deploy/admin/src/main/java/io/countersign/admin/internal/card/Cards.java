@@ -3,18 +3,34 @@ package io.countersign.admin.internal.card;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.agent.ApproverCard;
+import io.countersign.agent.internal.AdoptedLocation;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.deploy.client.internal.HeldLocation;
 import io.countersign.protocol.evidence.Ring;
+import java.util.function.Consumer;
 
 /** The lookup of a card: where it is kept, and whether a ring lists it. */
 public final class Cards {
   private Cards() {}
 
-  /** Returns the place that a file name or a PKCS#11 URI means. A file may point to a held key. */
+  /** Locates a card for a caller that shows no prompts. */
   public static CardLocation locate(String card) {
+    return locate(card, line -> {});
+  }
+
+  /**
+   * Returns the place that a file name or a PKCS#11 URI means. A file may point to held or adopted
+   * keys.
+   *
+   * @param say gets the request to touch a token, on another thread
+   */
+  public static CardLocation locate(String card, Consumer<String> say) {
     CardLocation plain = CardLocation.parse(card);
-    return plain.file().<CardLocation>flatMap(HeldLocation::in).orElse(plain);
+    return plain
+        .file()
+        .<CardLocation>flatMap(HeldLocation::in)
+        .or(() -> plain.file().flatMap(file -> AdoptedLocation.in(file, say)))
+        .orElse(plain);
   }
 
   public static boolean isEnrolled(Ring ring, ApproverCard card) {

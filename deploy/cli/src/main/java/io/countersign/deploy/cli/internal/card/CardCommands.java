@@ -6,6 +6,7 @@ import io.countersign.admin.internal.card.Enrolments;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.PinFile;
+import io.countersign.agent.internal.AdoptedLocation;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.PublicCard;
 import io.countersign.deploy.cli.CommandFailure;
@@ -134,11 +135,7 @@ public final class CardCommands {
       @Mixin HeldOptions held)
       throws IOException, InterruptedException {
     Options options = Options.of(cardOptions, ring);
-    if (!Name.isValid(name)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "an approver's name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'");
-    }
+    requireName(name);
     if (!node.isEmpty()) {
       options.card.defaultTo(name + ".card");
     } else if (held.file().isPresent()) {
@@ -154,9 +151,69 @@ public final class CardCommands {
         node.isEmpty()
             ? named
             : HeldLocation.invited(named.file().orElseThrow(), held.invitation(ring, node, name));
+    return createAt(location, name, options, output);
+  }
+
+  @Command(
+      name = "adopt",
+      description = {
+        "Make a card of keys that a PIV token already has.",
+        "Needs an RSA key of 2048 to 4096 bits and a P-256 key, and changes nothing on the token. Writes the enrolment request, and a file without secrets that you then give as --card (default: NAME.card).",
+        "Example: countersign card adopt ada --token pkcs11:serial=12345678",
+        "Exit codes: 0 adopted; 1 local error."
+      },
+      mixinStandardHelpOptions = true)
+  int adopt(
+      @Parameters(paramLabel = "NAME", description = "Your approver name.") String name,
+      @Mixin Options options,
+      @Mixin Output output,
+      @Option(
+              names = "--token",
+              paramLabel = "pkcs11:URI",
+              defaultValue = "pkcs11:",
+              description = "The token (default: the only one of $COUNTERSIGN_PKCS11_MODULE).")
+          String token,
+      @Option(
+              names = "--signature-id",
+              paramLabel = "HEX",
+              defaultValue = "02",
+              description = "CKA_ID of the RSA key (default: 02, which is PIV slot 9c).")
+          String signatureId,
+      @Option(
+              names = "--agreement-id",
+              paramLabel = "HEX",
+              defaultValue = "03",
+              description = "CKA_ID of the P-256 key (default: 03, which is PIV slot 9d).")
+          String agreementId)
+      throws InterruptedException {
+    requireName(name);
+    options.card.defaultTo(name + ".card");
+    CardLocation named = options.card.location();
+    if (named.file().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--card names the file to write: give the token with --token");
+    }
+    named.requireFree(name);
+    OutputFile unused = output.of(name, options, List.of());
+    CardLocation location =
+        AdoptedLocation.choose(
+            named.file().get(), name, token, signatureId, agreementId, Console::say);
+    return createAt(location, name, options, output);
+  }
+
+  private static void requireName(String name) {
+    if (!Name.isValid(name)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "an approver's name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'");
+    }
+  }
+
+  private static int createAt(CardLocation location, String name, Options options, Output output)
+      throws InterruptedException {
     EnrolmentFile request =
         options.card.withPinOfNewCard(
-            options.nonInteractive, pin -> Enrolments.ofNewCard(location, name, pin));
+            location, options.nonInteractive, pin -> Enrolments.ofNewCard(location, name, pin));
     try {
       // Checked again now that the card exists, because the output may be the card's own file.
       return write(request, output.of(name, options, List.of()), options);

@@ -4,10 +4,12 @@ import io.countersign.admin.internal.card.Cards;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
+import io.countersign.agent.internal.AdoptedLocation;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.PublicCard;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Ring;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,7 +85,7 @@ public final class CardOptions {
       throw new CommandFailure(
           ExitCode.LOCAL, "this needs your card: name it with --card FILE or $COUNTERSIGN_CARD");
     }
-    return Cards.locate(card);
+    return Cards.locate(card, Console::say);
   }
 
   /** Returns the card's file and the PIN file, which no output may replace. */
@@ -138,13 +140,14 @@ public final class CardOptions {
   }
 
   /** Runs an action with the PIN for a new card: a new one for a file, or the token's own. */
-  public <T> T withPinOfNewCard(boolean nonInteractive, Function<char[], T> action) {
+  public <T> T withPinOfNewCard(
+      CardLocation location, boolean nonInteractive, Function<char[], T> action) {
     if (!isNone(pinFile)) {
       return erasing(PinFile.read(pinFile), action);
     }
     PinPrompt prompt = prompt(nonInteractive);
-    return erasing(
-        location().file().isPresent() ? prompt.askNew() : prompt.ask("PIN of the token"), action);
+    boolean onToken = location.file().isEmpty() || location instanceof AdoptedLocation;
+    return erasing(onToken ? prompt.ask("PIN of the token") : prompt.askNew(), action);
   }
 
   private static <T> T erasing(char[] pin, Function<char[], T> action) {
