@@ -114,6 +114,12 @@ final class Accounts {
               Refusal.Code.CONSENT,
               "Your enrolment is not released yet. Tell your consent phrase to the person who invited you."));
     }
+    if (folder.isSuspended(account.name())) {
+      return Optional.of(
+          new Refusal(
+              Refusal.Code.CONSENT,
+              "This console was restored from a backup. Ask its operator to release your account again."));
+    }
     boolean listed = ring.hasListed(account.key().publicKey());
     if (ring.revokes(parts.node())
         || (listed && !ring.servedAt(parts.node()).contains(account.name()))) {

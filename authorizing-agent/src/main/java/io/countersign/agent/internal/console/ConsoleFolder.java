@@ -30,12 +30,14 @@ public final class ConsoleFolder {
   private static final String CONSENT = ".consent";
   private static final String ERASED = ".erased";
   private static final String INVITATION = ".invitation";
+  private static final String SUSPENDED = ".suspended";
   private static final String ARCHIVED = ".archived";
 
   /**
    * A person in the folder.
    *
    * @param device empty for a viewer
+   * @param suspended true from a restore until the operator's consent
    * @param enrolment the signed enrolment of the current key
    * @param nextEnrolment that of a new key pair which waits for a record, or empty
    */
@@ -44,6 +46,7 @@ public final class ConsoleFolder {
       String device,
       boolean viewer,
       boolean consented,
+      boolean suspended,
       String serial,
       String enrolment,
       String nextEnrolment,
@@ -92,7 +95,7 @@ public final class ConsoleFolder {
 
   /**
    * Releases a registration with the phrase that the person's page showed (W2). An account that is
-   * already released is returned as it is.
+   * already released needs no phrase. A suspension ends.
    *
    * @throws EvidenceException if the person has not enrolled, or the phrase is wrong
    */
@@ -112,7 +115,32 @@ public final class ConsoleFolder {
           new Consent(
               Account.VERSION, account.key().serial(), ConsentPhrase.open(account, phrase)));
     }
+    files.erase(name + SUSPENDED);
     return entry(account, true);
+  }
+
+  /**
+   * Suspends every account until its next {@link #consent}. A restored folder cannot know which
+   * were erased, revoked or given new credentials after its backup.
+   */
+  public void suspendAll() {
+    names().forEach(name -> files.write(name + SUSPENDED, Map.of("v", Account.VERSION)));
+  }
+
+  boolean isSuspended(String name) {
+    return files.has(name + SUSPENDED);
+  }
+
+  /**
+   * Returns the files for a backup, some of which may not exist. Read in this order after the audit
+   * log, they include the revision that it names, or a later one, even while the node runs.
+   * Invitations are left out, because they may be used afterwards.
+   */
+  public List<String> filesToBackUp() {
+    Stream<String> accounts =
+        names().stream()
+            .flatMap(name -> Stream.of(CONSENT, STAGED, ACCOUNT, ERASED).map(name::concat));
+    return Stream.concat(accounts, files.names(ARCHIVED).stream()).toList();
   }
 
   /** Returns the accounts whose files can be read, by name. */
@@ -134,12 +162,13 @@ public final class ConsoleFolder {
     return devices;
   }
 
-  private static Entry entry(Account account, boolean consented) {
+  private Entry entry(Account account, boolean consented) {
     return new Entry(
         account.name(),
         account.device(),
         account.isViewer(),
         consented,
+        isSuspended(account.name()),
         account.key().serial(),
         account.key().enrolment(),
         account.nextEnrolment(),
@@ -232,7 +261,7 @@ public final class ConsoleFolder {
   }
 
   void eraseAccount(String name) {
-    List.of(STAGED, CONSENT, ACCOUNT).forEach(suffix -> files.erase(name + suffix));
+    List.of(STAGED, CONSENT, ACCOUNT, SUSPENDED).forEach(suffix -> files.erase(name + suffix));
   }
 
   Throttle throttle(String name) {

@@ -9,15 +9,20 @@ import io.countersign.agent.internal.factor.Totp;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.sealed.Call;
 import io.countersign.protocol.internal.sealed.SealedSender;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests W2 to W6 against the real store, folder and audit log. */
@@ -300,5 +305,73 @@ class KeyStoreTest extends StoreFixture {
     }
     log.close();
     assertThat(refusal("/sign-in", attempt())).isEqualTo("console:halted");
+  }
+
+  /** Copies the log, lets the node go on, and then copies the accounts. */
+  private Map<Path, byte[]> backUp(Runnable meanwhile) throws IOException {
+    Map<Path, byte[]> copy = new HashMap<>();
+    for (Path file : filesIn(directory.resolve("log"))) {
+      copy.put(file, Files.readAllBytes(file));
+    }
+    meanwhile.run();
+    for (String name : folder.filesToBackUp()) {
+      if (Files.exists(file(name))) {
+        copy.put(file(name), Files.readAllBytes(file(name)));
+      }
+    }
+    return copy;
+  }
+
+  private void restore(Map<Path, byte[]> copy) throws IOException {
+    log.close();
+    for (Path file : filesIn(directory)) {
+      Files.delete(file);
+    }
+    for (Map.Entry<Path, byte[]> file : copy.entrySet()) {
+      DurableFiles.create(file.getKey(), file.getValue());
+    }
+    folder.suspendAll();
+    restart();
+  }
+
+  private static List<Path> filesIn(Path root) throws IOException {
+    try (Stream<Path> all = Files.walk(root)) {
+      return all.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  @Test
+  void aRestoredAccountWorksOnceReleasedUnlessARecordRevokedIt() throws Exception {
+    enrol("device-1");
+    list(enrolment);
+    Map<Path, byte[]> backup = backUp(this::signIn);
+    restore(backup);
+    assertThat(refusal("/sign-in", attempt())).isEqualTo("console:consent");
+    folder.consent("ada", "");
+    assertThat(ok("/sign-in", attempt()).get("bundle").asText()).isEqualTo(BUNDLE);
+    assertThat(store.isSignedIn(signIn())).isTrue();
+
+    people.take(ring, RingChange.of(ring).revoke("ada"));
+    restore(backup);
+    folder.consent("ada", "");
+    assertThat(refusal("/sign-in", attempt())).isEqualTo("console:sign-in");
+    assertThat(folder.list()).isEmpty();
+  }
+
+  @Test
+  void aRestoreRevivesNeitherAUsedInvitationNorAnErasedViewer() throws Exception {
+    String invitation = invite("ada", "");
+    Map<Path, byte[]> invited = backUp(() -> {});
+    ok("/enrol", application("ada", invitation));
+    folder.consent("ada", PHRASE);
+    Map<Path, byte[]> enrolled = backUp(() -> {});
+    folder.erase("ada");
+    store.sweep();
+
+    restore(enrolled);
+    assertThat(refusal("/sign-in", attempt())).isEqualTo("console:consent");
+    restore(invited);
+    assertThat(refusal("/invitation", new Calls.ByInvitation(invitation)))
+        .isEqualTo("console:invitation");
   }
 }

@@ -18,6 +18,8 @@ public record Account(ConsoleNodes.Node node, Ring ring, ConsoleFolder.Entry ent
   /** How far an enrolment has come. */
   enum State {
     CONSENT("needs-consent", "waits for 'countersign member account consent %s'"),
+    SUSPENDED(
+        "suspended", "restored from a backup; waits for 'countersign member account consent %s'"),
     RECORD("needs-record", "waits for a record: 'countersign member account consent %s --propose'"),
     ACTIVE("active", "approves"),
     VIEWER("viewer", "views only");
@@ -81,6 +83,9 @@ public record Account(ConsoleNodes.Node node, Ring ring, ConsoleFolder.Entry ent
     if (!entry.consented()) {
       return State.CONSENT;
     }
+    if (entry.suspended()) {
+      return State.SUSPENDED;
+    }
     if (entry.viewer()) {
       return State.VIEWER;
     }
@@ -88,6 +93,11 @@ public record Account(ConsoleNodes.Node node, Ring ring, ConsoleFolder.Entry ent
     return ring.agent(entry.name()).filter(agent -> agent.serial().equals(serial)).isPresent()
         ? State.ACTIVE
         : State.RECORD;
+  }
+
+  /** Returns true if the record lists the newest key pair, and the person can sign in. */
+  public boolean isActive() {
+    return state() == State.ACTIVE;
   }
 
   public View view() {
@@ -120,5 +130,10 @@ public record Account(ConsoleNodes.Node node, Ring ring, ConsoleFolder.Entry ent
   /** Releases the enrolment, if this is the phrase that the person was shown. */
   public Account consent(String phrase) {
     return new Account(node, ring, node.store().consent(entry.name(), phrase));
+  }
+
+  /** Ends the suspension that a restore put on a released account. */
+  public Account resume() {
+    return consent("");
   }
 }

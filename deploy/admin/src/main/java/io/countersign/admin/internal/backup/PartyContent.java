@@ -39,7 +39,8 @@ import java.util.regex.Pattern;
  *
  * <p>The party may be running. Its files are replaced atomically or only grow, and a cut-off end is
  * treated like an interrupted write. They are read in the reverse of the order in which a node
- * writes them, so the audit log covers everything else.
+ * writes them, so the audit log covers everything else. Only the console's accounts follow it,
+ * because one that is older than the log is never used.
  */
 final class PartyContent {
   static final String RECORD = "ring.jws";
@@ -62,6 +63,7 @@ final class PartyContent {
   private final Map<String, Path> files = new TreeMap<>();
   private final Map<String, String> settings = new LinkedHashMap<>();
   private Optional<NodeConfig.DevicePart> device = Optional.empty();
+  private Optional<Path> accounts = Optional.empty();
 
   private PartyContent(Path conf, NodeKeys.Sources party) throws IOException {
     this.directory = conf.toAbsolutePath().resolveSibling("").toRealPath();
@@ -111,8 +113,10 @@ final class PartyContent {
         content.remove(agents.heldKeys().get().folder());
         content.settings.put("held-keys.folder", HeldFolder.NAME);
       }
-      // Likewise, one of the console's accounts would bring back former pass phrases.
-      content.remove(content.directory.resolve(ConsoleFolder.NAME));
+      Path usual = content.directory.resolve(ConsoleFolder.NAME);
+      content.remove(usual);
+      content.accounts =
+          Optional.of(agents.console().map(NodeConfig.Console::folder).orElse(usual));
       if (agents.console().isPresent()) {
         content.addConsole(agents.console().get());
       }
@@ -234,15 +238,29 @@ final class PartyContent {
       if (name.endsWith("/")) {
         visitor.entry(name, InputStream.nullInputStream());
       } else if (!name.equals(confName)) {
-        visitFile(name, visitor);
+        visitFile(name, Objects.requireNonNull(files.get(name)), visitor);
+      }
+    }
+    if (accounts.filter(Files::isDirectory).isPresent()) {
+      visitAccounts(accounts.get(), visitor);
+    }
+  }
+
+  private static void visitAccounts(Path folder, Archive.Visitor visitor) throws IOException {
+    String prefix = ConsoleFolder.NAME + "/";
+    visitor.entry(prefix, InputStream.nullInputStream());
+    for (String name : new ConsoleFolder(folder).filesToBackUp()) {
+      if (Files.isRegularFile(folder.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+        visitFile(prefix + name, folder.resolve(name), visitor);
       }
     }
   }
 
-  private void visitFile(String name, Archive.Visitor visitor) throws IOException {
+  private static void visitFile(String name, Path file, Archive.Visitor visitor)
+      throws IOException {
     InputStream in;
     try {
-      in = Files.newInputStream(Objects.requireNonNull(files.get(name)));
+      in = Files.newInputStream(file);
     } catch (NoSuchFileException deletedMeanwhile) {
       return;
     }

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.backup;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
@@ -148,6 +149,13 @@ final class Restorer {
       return;
     }
     NodeConfig node = NodeConfigReader.read(conf);
+    if (node.part() instanceof NodeConfig.AgentsPart agents) {
+      suspendAccounts(
+          agents
+              .console()
+              .map(NodeConfig.Console::folder)
+              .orElse(conf.resolveSibling(ConsoleFolder.NAME)));
+    }
     try (NodeKeys keys = NodeKeys.open(node, clock);
         NodeLog log =
             NodeLog.open(
@@ -159,6 +167,17 @@ final class Restorer {
       if (node.part() instanceof NodeConfig.DevicePart device && device.guard().isPresent()) {
         restartSilence(new MarkFile(device.guard().get().folder(), party.name(), keys.identity()));
       }
+    }
+  }
+
+  private void suspendAccounts(Path console) {
+    ConsoleFolder accounts = new ConsoleFolder(console);
+    accounts.suspendAll();
+    List<String> names = accounts.list().stream().map(ConsoleFolder.Entry::name).toList();
+    if (!names.isEmpty()) {
+      listener.progress(
+          "the console's accounts (%s) are as they were at the backup, and suspended: release each that should still exist with 'countersign member account consent NAME'"
+              .formatted(String.join(", ", names)));
     }
   }
 

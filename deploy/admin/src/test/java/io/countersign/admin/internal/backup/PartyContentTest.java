@@ -16,7 +16,7 @@ class PartyContentTest {
   @TempDir private Path folder = Path.of("");
 
   @Test
-  void aBackupLeavesOutHeldKeysAndTheKeyStore() throws IOException {
+  void aBackupHasAccountsAfterTheLogButNoHeldKeysOrInvitations() throws IOException {
     for (String name : List.of("log", "vault", "web")) {
       Files.createDirectory(folder.resolve(name), DurableFiles.PRIVATE_DIRECTORY);
     }
@@ -29,6 +29,8 @@ class PartyContentTest {
             "pass",
             "vault/a.key",
             "web/ada.account",
+            "web/ada.staged",
+            "web/0a.invitation",
             "web/chain.pem",
             "web/key.pem",
             "log/1")) {
@@ -55,6 +57,7 @@ class PartyContentTest {
 
     assertThat(names)
         .contains("log/1", "keys/console-chain.pem", "keys/console-key.pem")
-        .noneMatch(name -> name.endsWith("a.key") || name.endsWith(".account"));
+        .containsSubsequence("log/1", "console/ada.staged", "console/ada.account")
+        .noneMatch(name -> name.endsWith("a.key") || name.endsWith(".invitation"));
   }
 }

@@ -84,7 +84,7 @@ public final class AgentCommands {
     public Integer call() throws IOException {
       List<ConsoleNodes.Node> nodes = new ConsoleNodes(options.parties()).serving(node);
       confirmation.require(
-          List.of("The stored key of " + name + " will be erased, and cannot be restored."),
+          List.of("The stored key of " + name + " will be erased. Only earlier backups keep it."),
           options.isNonInteractive());
       List<ConsoleNodes.Node> erased = nodes.stream().filter(at -> at.store().erase(name)).toList();
       if (erased.isEmpty()) {

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Release an enrolment with the person's consent phrase.",
       "It reads the phrase from standard input, and writes NAME.enrol or proposes the record. Run"
-          + " it again after the person has made a new key pair; that needs no phrase.",
+          + " it again after the person has made a new key pair, or after a restore; that needs no phrase.",
       "Example: countersign member account consent uma --propose",
       ChangeOptions.EXITS
     },
@@ -85,6 +85,16 @@ final class AgentConsentCommand implements Callable<Integer> {
     if (!account.entry().consented()) {
       account = account.consent(phrase());
       Console.say("the phrase is right, and " + name + " can sign in");
+    } else if (account.entry().suspended()) {
+      account = account.resume();
+      Console.say(
+          name + " can sign in again, with the pass phrase and second factors of the backup");
+      if (account.isActive() && !propose && output.isEmpty()) {
+        if (options.json()) {
+          Console.json(account.view());
+        }
+        return ExitCode.DONE.code();
+      }
     }
     // No consent phrase vouches for a later key pair.
     Console.say(
