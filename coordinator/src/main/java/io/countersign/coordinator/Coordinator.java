@@ -16,6 +16,7 @@ import io.countersign.coordinator.internal.ca.CrlExchange;
 import io.countersign.coordinator.internal.combine.CombineRunner;
 import io.countersign.coordinator.internal.custody.CustodyInput;
 import io.countersign.coordinator.internal.delegation.DelegationStore;
+import io.countersign.coordinator.internal.delegation.DelegationUses;
 import io.countersign.coordinator.internal.delegation.LatestBook;
 import io.countersign.coordinator.internal.entity.FairLimiter;
 import io.countersign.coordinator.internal.entity.IdSearch;
@@ -103,6 +104,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final IdSearch search;
   private final Activity activity;
   private @Nullable ActorRef<DelegationStore.Message> delegations;
+  private @Nullable ActorRef<DelegationUses.Used> delegationUses;
   private boolean recovered;
 
   private Coordinator(
@@ -370,6 +372,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     var storeParts =
         new DelegationStore.Parts(ring, parts.clock(), log, parts.delegations(), notices);
     delegations = getContext().spawn(DelegationStore.create(storeParts), "delegations");
+    delegationUses = getContext().spawn(new DelegationUses(storeParts), "delegation-uses");
     requests.recover(directory);
     reportRecovery();
   }
@@ -555,6 +558,11 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
       return mandates.onUseChanged(m);
     } else if (notice instanceof RequestNotice.RecordRequested m) {
       custody.tell(new CustodyActor.Take(new CustodyInput.RecordRequested(m.state(), m.view())));
+      return Behaviors.same();
+    } else if (notice instanceof RequestNotice.DelegationUsed m) {
+      if (delegationUses != null) {
+        delegationUses.tell(m.use());
+      }
       return Behaviors.same();
     } else if (notice instanceof RequestNotice.ConfigSigned m) {
       distributor.tell(

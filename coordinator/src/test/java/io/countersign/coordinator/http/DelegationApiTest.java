@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
@@ -98,6 +101,60 @@ class DelegationApiTest {
         .containsExactly(request.id().hex());
     assertRefused(
         "ada", "/v1/inbox/" + admin.id().hex() + "?for=bo", "", "with the key of this request");
+  }
+
+  @Test
+  void aSubstitutionIsListedAsUsedUpOnceItsCountIsReached() throws Exception {
+    api.end();
+    List<String> devices = List.of("device-1", "device-2", "device-3");
+    String node = ring.parties(Role.AGENTS).get(0).name();
+    people.take(ring, delegation.addHeld(RingChange.of(ring), "eve", node, devices));
+    api = new ApiFixture(made, DOCUMENT, folder);
+    DelegationCertificate any =
+        DelegationCertificate.read(delegation.substitution("eve", 1, until, "bo"));
+    String twice =
+        new DelegationCertificate(
+                any.v(),
+                any.ring(),
+                "eve",
+                any.card(),
+                any.kind(),
+                any.delegates(),
+                1,
+                any.notBefore(),
+                any.until(),
+                List.of(),
+                2,
+                any.nonce())
+            .sign(people.signer("eve"));
+    call("eve", DELEGATIONS, twice);
+
+    for (int use = 0; use < 2; use++) {
+      assertThat(states()).containsExactly("active");
+      SignedRequest request = api.submit();
+      Via via = delegation.via("approve", "eve", twice, request, "bo");
+      for (String device : devices) {
+        call(
+            "bo",
+            "/v1/inbox/" + request.id().hex() + "/approval?for=eve",
+            delegation.approve("eve", device, request, "", via).jws().text());
+      }
+    }
+    awaitUsedUp();
+    restart();
+    awaitUsedUp();
+  }
+
+  private void awaitUsedUp() throws Exception {
+    List<String> states = states();
+    for (int tries = 0; tries < 2000 && states.contains("active"); tries++) {
+      states = states();
+    }
+    assertThat(states).containsExactly("used-up");
+  }
+
+  private List<String> states() throws Exception {
+    return json(api.send("/v1/delegations", "", "")).findValuesAsText("state");
   }
 
   private void restart() throws Exception {

@@ -8,12 +8,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The registered certificates and their revocations: the fold over their events. Expired ones are
  * never shown, and are dropped when the next one is registered. Immutable.
+ *
+ * @param usedUp the ids of the certificates whose count {@link DelegationUses} has seen reached
  */
-public record DelegationBook(List<Entry> entries) {
+public record DelegationBook(List<Entry> entries, Set<String> usedUp) {
   public static final DelegationBook EMPTY = new DelegationBook(List.of());
 
   /** Most unexpired certificates per principal, including revoked ones. */
@@ -56,6 +59,10 @@ public record DelegationBook(List<Entry> entries) {
     entries = List.copyOf(entries);
   }
 
+  public DelegationBook(List<Entry> entries) {
+    this(entries, Set.of());
+  }
+
   DelegationBook apply(DelegationEvent event) {
     List<Entry> left = new ArrayList<>(entries);
     if (event instanceof DelegationEvent.Registered one) {
@@ -67,7 +74,7 @@ public record DelegationBook(List<Entry> entries) {
     } else {
       throw new IllegalStateException("no handler for " + event.getClass());
     }
-    return new DelegationBook(left);
+    return new DelegationBook(left, usedUp);
   }
 
   /**
@@ -144,7 +151,8 @@ public record DelegationBook(List<Entry> entries) {
   /** Returns a principal's certificates that can be used now. */
   public List<DelegationCertificate> inForce(String principal, Ring ring, Instant now) {
     return entries.stream()
-        .filter(entry -> entry.terms().principal().equals(principal))
+        .filter(
+            entry -> entry.terms().principal().equals(principal) && !usedUp.contains(entry.id()))
         .filter(entry -> entry.objection(ring, now).isEmpty())
         .map(Entry::terms)
         .toList();

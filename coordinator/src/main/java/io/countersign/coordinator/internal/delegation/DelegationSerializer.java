@@ -10,8 +10,12 @@ final class DelegationSerializer extends JacksonEventSerializer {
     super(
         system,
         Map.of(
-            "delegation-registered/1", DelegationEvent.Registered.class,
-            "delegation-revoked/1", DelegationEvent.Revoked.class));
+            "delegation-registered/1",
+            DelegationEvent.Registered.class,
+            "delegation-revoked/1",
+            DelegationEvent.Revoked.class,
+            "delegation-used/1",
+            DelegationUses.Used.class));
   }
 
   @Override

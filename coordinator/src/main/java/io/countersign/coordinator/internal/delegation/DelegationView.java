@@ -14,7 +14,8 @@ import java.util.List;
  * @param until seconds since 1970; 0 for a role
  * @param keys the keys that it names; empty if it names none
  * @param count the most requests that may be approved; 0 for no limit
- * @param state {@link #ACTIVE}, {@link #PENDING}, {@link #REVOKED} or {@link #VOID}
+ * @param state {@link #ACTIVE}, {@link #PENDING}, {@link #USED_UP}, {@link #REVOKED} or {@link
+ *     #VOID}
  * @param text such as {@code ben for ada, until 6 January 2027}
  * @param certificate compact JWS; empty for a role
  */
@@ -37,6 +38,9 @@ public record DelegationView(
 
   /** The certificate's period has not begun. */
   public static final String PENDING = "pending";
+
+  /** As many requests as its count allows have been approved under it. */
+  public static final String USED_UP = "used-up";
 
   public static final String REVOKED = "revoked";
 

@@ -19,11 +19,18 @@ public final class DelegationViews {
             ring.policy().delegations().roles().stream()
                 .filter(role -> !ring.revokes(role.name()))
                 .map(role -> of(role, ring)),
-            book.unexpired(now).stream().map(entry -> of(entry, ring, now)))
+            book.unexpired(now).stream()
+                .map(entry -> of(entry, book.usedUp().contains(entry.id()), ring, now)))
         .toList();
   }
 
   public static DelegationView of(DelegationBook.Entry entry, Ring ring, Instant now) {
+    return of(entry, false, ring, now);
+  }
+
+  private static DelegationView of(
+      DelegationBook.Entry entry, boolean usedUp, Ring ring, Instant now) {
+    String state = state(entry, ring, now);
     DelegationCertificate terms = entry.terms();
     return new DelegationView(
         entry.id(),
@@ -35,7 +42,7 @@ public final class DelegationViews {
         terms.until(),
         terms.keys(),
         terms.count(),
-        state(entry, ring, now),
+        usedUp && state.equals(DelegationView.ACTIVE) ? DelegationView.USED_UP : state,
         text(terms.principal(), Optional.of(terms), terms.names()),
         entry.certificate());
   }

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.delegation;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -23,8 +24,12 @@ public final class LatestBook {
     return read.minimalCompletionStage();
   }
 
-  void set(DelegationBook latest) {
-    book = latest;
+  synchronized void setUsedUp(Set<String> certificates) {
+    book = new DelegationBook(book.entries(), certificates);
+  }
+
+  synchronized void set(DelegationBook latest) {
+    book = new DelegationBook(latest.entries(), book.usedUp());
     read.complete(true);
   }
 }

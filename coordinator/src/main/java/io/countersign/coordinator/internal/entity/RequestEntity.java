@@ -286,7 +286,15 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       return Effect().none();
     }
     RequestInput.Decided decided = new RequestInput.Decided(outcome.events());
-    return take(stored, decided, after -> asked.replyTo().tell(found(after)));
+    return take(
+        stored,
+        decided,
+        after -> {
+          outcome
+              .delegationUses()
+              .forEach(use -> parts.parent().tell(new RequestNotice.DelegationUsed(use)));
+          asked.replyTo().tell(found(after));
+        });
   }
 
   private Effect<RequestEvent, RequestState> onCancel(

@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.entity;
 import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.delegation.DelegationUses;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -22,6 +23,9 @@ public sealed interface RequestNotice {
 
   /** A use was accepted or recovered, or has ended. */
   record UseChanged(RequestState use) implements RequestNotice {}
+
+  /** An approval under a substitution with a count was stored. */
+  record DelegationUsed(DelegationUses.Used use) implements RequestNotice {}
 
   /** The journal holds no events for this id. */
   record NotInJournal(Octets id) implements RequestNotice {}

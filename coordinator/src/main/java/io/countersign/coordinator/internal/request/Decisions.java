@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.internal.delegation.DelegationUses;
 import io.countersign.coordinator.internal.event.MandateState;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
@@ -77,6 +78,19 @@ public final class Decisions {
       Optional<String> lateVeto) {
     public Outcome(List<RequestEvent> events, Optional<CoordinatorCommand.Reply> refused) {
       this(events, refused, Optional.empty());
+    }
+
+    /** Returns the uses that the approvals among the events make of counted substitutions. */
+    public List<DelegationUses.Used> delegationUses() {
+      return events.stream()
+          .flatMap(
+              event ->
+                  event instanceof RequestEvent.ApprovalsGathered gathered
+                      ? gathered.approvals().stream()
+                      : Stream.<String>empty())
+          .flatMap(text -> DelegationUses.Used.of(SignedApproval.again(text)).stream())
+          .distinct()
+          .toList();
     }
   }
 

@@ -12,6 +12,8 @@ public final class DelegationParts {
     return Part.events(
         new DelegationSerializer(system),
         List.of(
-            new DelegationEvent.Registered("a.b.c", 1), new DelegationEvent.Revoked("a.b.c", 2)));
+            new DelegationEvent.Registered("a.b.c", 1),
+            new DelegationEvent.Revoked("a.b.c", 2),
+            new DelegationUses.Used("ab", 1, 3, "cd")));
   }
 }

@@ -73,9 +73,20 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
 
   /** Verifies this card's right to act for a principal on a request. */
   public Authority authority(String principal, SigningRequest request) throws InterruptedException {
-    List<String> certificates =
+    // One that is used up is tried last. Its node repeats the last use, or says why not.
+    List<DelegationView> given =
         listed().stream()
-            .filter(view -> view.principal().equals(principal) && view.empowers(card.name()))
+            .filter(
+                view ->
+                    view.principal().equals(principal) && view.delegates().contains(card.name()))
+            .toList();
+    String state =
+        given.stream().anyMatch(view -> view.empowers(card.name()))
+            ? DelegationView.ACTIVE
+            : DelegationView.USED_UP;
+    List<String> certificates =
+        given.stream()
+            .filter(view -> view.state().equals(state))
             .map(DelegationView::certificate)
             .toList();
     return Authority.choose(ring, card.name(), principal, certificates, request, clock.instant());
