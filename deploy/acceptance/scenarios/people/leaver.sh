@@ -3,6 +3,7 @@
 change=(member add "$people/fay.enrol" --device all --revoke cy --words "$(words_of fay)")
 id=$(ask "${change[@]}")
 says 0 'revoke approver cy' at ada approve "$id" --yes
+has said '^Ring change: .*revoke cy'
 says 0 fay at dee approve "$id" --yes
 finished "${change[@]}"
 says 3 revoked at cy inbox

@@ -318,6 +318,7 @@ public final class QuorumView {
 
   /**
    * Like {@link #chainsOf(String)}; in person, without approvals that are {@link #isReplaceable}.
+   * Another device is included if an approval there has a comment.
    */
   public Map<String, List<String>> chainsOf(String agent, boolean inPerson) {
     Map<String, List<String>> chains = new TreeMap<>();
@@ -327,6 +328,11 @@ public final class QuorumView {
         shown.remove(agent);
       }
       chains.put(device, Quorums.texts(shown.values()));
+    }
+    for (String device : devices()) {
+      if (approvals(device).values().stream().anyMatch(one -> !one.comments().isEmpty())) {
+        chains.putIfAbsent(device, Quorums.texts(approvals(device).values()));
+      }
     }
     return chains;
   }

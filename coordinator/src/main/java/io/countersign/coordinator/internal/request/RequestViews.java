@@ -68,6 +68,7 @@ public final class RequestViews {
         .map(Acting::text)
         .distinct()
         .forEach(words -> text.append("; approved by ").append(words));
+    text.append(GrantUses.suffix(stored));
     return new RequestView.People(
         people.have(), people.need(), text.toString(), people.approved(), people.declined());
   }

@@ -4,13 +4,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.coordinator.internal.request.GrantUses;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.review.internal.ApprovalProgress;
+import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The content of an approver's inbox.
@@ -28,16 +35,28 @@ public record InboxListing(
   private static final int MOST_VERIFIED = 25;
 
   private static final int ID_DIGITS = 64;
+  private static final int NOT_FOUND = 404;
 
   /**
    * A listed request.
    *
    * @param others the delegations and roles under which the approver could decide on it
+   * @param headline present if the request is verified
+   * @param remarks lines on its origin, refusals and uses
    */
-  public record Entry(RequestSummary summary, boolean verified, List<DelegationView> others) {
+  public record Entry(
+      RequestSummary summary,
+      Optional<Headline> headline,
+      List<String> remarks,
+      List<DelegationView> others) {
+    public boolean verified() {
+      return headline.isPresent();
+    }
+
     private ObjectNode json() {
-      return Sheet.json(summary)
-          .put("verified", verified)
+      ObjectNode json = Sheet.json(summary);
+      headline.ifPresent(one -> json.putPOJO("headline", one));
+      return json.put("verified", verified())
           .putPOJO("for", others.stream().map(DelegationView::principal).distinct().toList());
     }
   }
@@ -59,23 +78,67 @@ public record InboxListing(
       if (!all && !seats.awaitsOwn(view) && others.isEmpty()) {
         continue;
       }
-      boolean verify = !view.over() && verified < MOST_VERIFIED;
-      if (verify) {
-        verified++;
-        try {
-          person.asked(view.id()).requireDescribedBy(view);
-        } catch (EvidenceException e) {
-          String id = SafeText.line(view.id(), ID_DIGITS);
-          listener.progress(
-              "request " + id + " is left out: " + SafeText.line(String.valueOf(e.getMessage())));
-          failed.add(id);
-          continue;
-        }
+      if (view.over() || verified == MOST_VERIFIED) {
+        entries.add(new Entry(summary, Optional.empty(), List.of(), others));
+        continue;
       }
-      entries.add(new Entry(summary, verify, others));
+      verified++;
+      try {
+        Approver.VerifiedRequest asked = person.asked(view.id());
+        asked.requireDescribedBy(view);
+        EarlierApprovals earlier = EarlierApprovals.of(person.ring(), asked);
+        List<DelegationView> open =
+            others.stream()
+                .filter(one -> !earlier.preclude(person.name(), one.principal()))
+                .toList();
+        boolean own = seats.awaitsOwn(view) && !earlier.preclude(person.name(), person.name());
+        if (all || own || !open.isEmpty()) {
+          entries.add(
+              new Entry(
+                  summary,
+                  Optional.of(headline(person, asked)),
+                  remarks(person.ring(), asked),
+                  open));
+        }
+      } catch (EvidenceException e) {
+        String id = SafeText.line(view.id(), ID_DIGITS);
+        listener.progress(
+            "request " + id + " is left out: " + SafeText.line(String.valueOf(e.getMessage())));
+        failed.add(id);
+      }
     }
     return new InboxListing(
         person.name(), entries, failed, awaitsRehearsal(person), seats.delegations());
+  }
+
+  /** Fetches the content only if it can say more than the request does. */
+  private static Headline headline(Approver person, Approver.VerifiedRequest asked)
+      throws InterruptedException {
+    SigningRequest request = asked.signed().request();
+    if (!asked.shown().content() || RequestKind.of(request) == RequestKind.DOCUMENT) {
+      return Headline.of(request);
+    }
+    try {
+      return Headline.of(
+          person.ring(),
+          asked.signed(),
+          Optional.of(person.content(asked)),
+          person.crlContext(asked));
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      // The request has ended meanwhile, and its content is gone.
+      return Headline.of(request);
+    }
+  }
+
+  private static List<String> remarks(Ring ring, Approver.VerifiedRequest asked) {
+    RequestView view = asked.shown().view();
+    List<String> lines = new ArrayList<>(RequesterLines.of(asked.signed()));
+    lines.addAll(ApprovalProgress.of(ring, asked.signed().request(), view).refusalLines());
+    GrantUses.of(view).ifPresent(uses -> lines.add("used      " + uses));
+    return lines;
   }
 
   private static boolean awaitsRehearsal(Approver person) throws InterruptedException {
@@ -89,7 +152,9 @@ public record InboxListing(
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     for (Entry entry : requests) {
-      lines.add(entry.summary().line() + (entry.verified() ? "" : " (not verified)"));
+      lines.add(
+          entry.summary().line(entry.headline()) + (entry.verified() ? "" : " (not verified)"));
+      entry.remarks().forEach(line -> lines.add("  " + line));
       for (DelegationView one : entry.others()) {
         lines.add(SafeText.line("  decide with --for " + one.principal() + ": " + one.text()));
       }

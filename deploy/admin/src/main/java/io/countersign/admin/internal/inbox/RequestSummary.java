@@ -1,13 +1,17 @@
 package io.countersign.admin.internal.inbox;
 
+import io.countersign.client.internal.CheckCodes;
 import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -96,12 +100,15 @@ public record RequestSummary(
   /** Returns the lines that the requester's signature covers. */
   List<String> signedLines() {
     return Stream.of(
-            "request   " + id,
+            "asked by  " + requester + ", valid until " + Instant.ofEpochSecond(notAfter),
             "document  " + name + ", " + length(),
-            "digest    " + digest,
-            "in words  " + words,
-            "key       " + key + " (" + purpose + "), " + algorithm,
-            "asked by  " + requester + ", valid until " + Instant.ofEpochSecond(notAfter))
+            "key       " + key + " (" + purpose + "), " + algorithm)
+        .map(SafeText::line)
+        .toList();
+  }
+
+  List<String> hashLines() {
+    return Stream.of("request   " + id, "digest    " + digest, "in words  " + words)
         .map(SafeText::line)
         .toList();
   }
@@ -114,7 +121,7 @@ public record RequestSummary(
   }
 
   String progress() {
-    return explained(state);
+    return explained(stateText());
   }
 
   /** Says in a sentence what becomes of the request after a decision. */
@@ -124,12 +131,21 @@ public record RequestSummary(
           case RequestView.COLLECTING -> "it needs more approvals";
           case RequestView.WAITING, RequestView.SIGNING ->
               "it has all its approvals, and the devices do the rest";
-          default -> "it is " + state;
+          default -> "it is " + stateText();
         });
   }
 
   private String explained(String text) {
-    return SafeText.line(text + (missing.isEmpty() ? "" : ": " + missing), LONGEST_CLAIM);
+    String code = state.equals(RequestView.REFUSED) ? CheckCodes.ofRefusal(missing) : "";
+    String why = code.isEmpty() ? missing : missing.substring(code.length() + ": ".length());
+    return SafeText.line(text + (why.isEmpty() ? "" : ": " + why), LONGEST_CLAIM);
+  }
+
+  /** A grant that was ended early has the state of a refused request. */
+  private String stateText() {
+    return RequestKind.of(purpose) == RequestKind.GRANT && state.equals(RequestView.REFUSED)
+        ? "ended"
+        : state;
   }
 
   private String length() {
@@ -137,17 +153,26 @@ public record RequestSummary(
   }
 
   /** Formats the summary as one line of a list. */
-  public String line() {
+  String line(Optional<Headline> headline) {
+    String lead =
+        headline
+            .map(Headline::text)
+            .map(
+                text ->
+                    text.endsWith(" " + name) || text.endsWith(SafeText.quoted(name))
+                        ? text
+                        : text + "; " + name)
+            .orElse(name);
     return SafeText.line(
         "%s  %-8s  %s, %s, key %s, asked by %s, until %s, %s"
             .formatted(
                 id,
                 decision,
-                name,
+                lead,
                 length(),
                 key,
                 requester,
                 Instant.ofEpochSecond(notAfter),
-                state));
+                stateText()));
   }
 }

@@ -2,7 +2,9 @@ package io.countersign.admin.internal.inbox;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.agent.internal.delegation.Authority;
+import io.countersign.coordinator.internal.request.GrantUses;
 import io.countersign.deploy.review.internal.ApprovalProgress;
+import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.Members;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
@@ -54,7 +56,9 @@ public record Sheet(
   }
 
   public List<String> lines() {
-    List<String> lines = new ArrayList<>(summary().signedLines());
+    List<String> lines = new ArrayList<>(headline().rows());
+    lines.addAll(RequesterLines.of(asked.signed()));
+    lines.addAll(summary().signedLines());
     linkedPerson()
         .ifPresent(name -> lines.add("linked to " + name + ", who controls that requester"));
     review.ifPresent(content -> lines.addAll(content.lines()));
@@ -77,10 +81,58 @@ public record Sheet(
                   UnlockDocument.isRequested(request()) ? "" : ", for this request"));
     }
     lines.addAll(chainLines());
+    comments()
+        .forEach(
+            (author, text) -> lines.add("comment   " + author + " says: " + SafeText.quoted(text)));
+    lines.addAll(summary().hashLines());
     lines.add("The rest is the coordinator's claim:");
     lines.addAll(standing().lines());
     lines.addAll(summary().claimedLines());
+    GrantUses.of(asked.shown().view()).ifPresent(uses -> lines.add("used      " + uses));
+    String decision = summary().decision();
+    if (!asked.shown().view().over()
+        && !decision.equals(RequestSummary.REFUSED)
+        && Authority.isEntitled(ring, agent, request())) {
+      if (decision.equals(RequestSummary.OPEN)) {
+        lines.add("approving " + approving());
+      }
+      lines.add("refusing  " + refusing());
+    }
     return lines;
+  }
+
+  /** Returns what a person reads just before they confirm: the act, any refusals, the effect. */
+  public List<String> confirmation() {
+    List<String> lines = new ArrayList<>(headline().rows());
+    lines.addAll(standing().refusalLines());
+    String effect = approving();
+    lines.add(Character.toUpperCase(effect.charAt(0)) + effect.substring(1) + ".");
+    return lines;
+  }
+
+  /** Returns what a refusal does, as the predicate of a sentence. */
+  public String refusing() {
+    return effects().ofRefusing();
+  }
+
+  private String approving() {
+    return authority
+            .filter(right -> right.need() > 1)
+            .map(right -> "once " + right.need() + " delegates have signed, ")
+            .orElse("")
+        + effects().ofApproving();
+  }
+
+  private Effects effects() {
+    return new Effects(ring, request(), asked.shown().view(), agent);
+  }
+
+  private Headline headline() {
+    return review.flatMap(Review::headline).orElseGet(() -> Headline.of(request()));
+  }
+
+  private Map<String, String> comments() {
+    return EarlierApprovals.of(ring, asked).comments();
   }
 
   List<String> chainLines() {
@@ -100,7 +152,10 @@ public record Sheet(
     ObjectNode json = json(summary()).put("requesterPerson", linkedPerson().orElse(""));
     review.ifPresent(content -> json.putPOJO("content", content));
     authority.ifPresent(right -> json.put("for", agent).put("acting", right.acting().text()));
-    return json.putPOJO("warnings", warnings())
+    return json.putPOJO("headline", headline())
+        .put("note", request().note())
+        .putPOJO("comments", comments())
+        .putPOJO("warnings", warnings())
         .putPOJO("follows", follows)
         .putPOJO("unlocks", unlocks())
         .putPOJO("claimed", standing());

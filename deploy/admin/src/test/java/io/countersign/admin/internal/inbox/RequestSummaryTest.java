@@ -14,7 +14,10 @@ class RequestSummaryTest {
   void showsWhatAPersonDecidesOn() {
     RequestSummary sheet = RequestSummary.of(view(List.of("ada"), List.of()), "boris", RING.ring());
 
-    assertThat(String.join("\n", sheet.signedLines()) + String.join("\n", sheet.claimedLines()))
+    assertThat(
+            String.join("\n", sheet.signedLines())
+                + sheet.hashLines()
+                + String.join("\n", sheet.claimedLines()))
         .contains("charter.txt, 11 bytes")
         .contains("7f000001")
         .contains("lusab-babad") // The known answer of arXiv 0901.4016 for 127.0.0.1.

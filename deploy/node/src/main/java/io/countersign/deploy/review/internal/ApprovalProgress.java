@@ -5,14 +5,24 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
  * Who has decided a request and who still may. The decisions are the coordinator's claim; who is
  * entitled, and who is a person, comes from the ring's record.
+ *
+ * @param reasons of those who refused, by name
  */
-public record ApprovalProgress(List<Member> approved, List<Member> refused, List<Member> awaited) {
+public record ApprovalProgress(
+    List<Member> approved,
+    List<Member> refused,
+    List<Member> awaited,
+    Map<String, String> reasons) {
+  private static final int LONGEST_REASON = 256;
+
   /**
    * @param kind {@code person} or {@code machine}
    */
@@ -20,11 +30,11 @@ public record ApprovalProgress(List<Member> approved, List<Member> refused, List
 
   public static ApprovalProgress of(Ring ring, SigningRequest request, RequestView view) {
     List<String> approved = view.people().approved();
-    List<String> refused =
-        view.people().declined().stream()
-            .filter(RequestView.DeclinedView::lasting)
-            .map(RequestView.DeclinedView::agent)
-            .toList();
+    Map<String, String> reasons = new LinkedHashMap<>();
+    view.people().declined().stream()
+        .filter(no -> no.lasting() && ring.agent(no.agent()).isPresent())
+        .forEach(no -> reasons.put(no.agent(), SafeText.line(no.reason(), LONGEST_REASON)));
+    List<String> refused = List.copyOf(reasons.keySet());
     List<String> awaited =
         ring.key(request.key()).stream()
             .flatMap(key -> key.record().devices().stream())
@@ -35,16 +45,25 @@ public record ApprovalProgress(List<Member> approved, List<Member> refused, List
             .filter(name -> !approved.contains(name) && !refused.contains(name))
             .toList();
     return new ApprovalProgress(
-        members(ring, approved), members(ring, refused), members(ring, awaited));
+        members(ring, approved), members(ring, refused), members(ring, awaited), reasons);
   }
 
   public List<String> lines() {
-    List<String> lines = new ArrayList<>(List.of("approved  " + text(approved)));
-    if (!refused.isEmpty()) {
-      lines.add("refused   " + text(refused));
-    }
+    List<String> lines = new ArrayList<>(refusalLines());
+    lines.add("approved  " + text(approved));
     lines.add("awaited   " + text(awaited));
     return lines;
+  }
+
+  public List<String> refusalLines() {
+    return refused.stream()
+        .map(
+            one ->
+                "refused   "
+                    + text(List.of(one))
+                    + ": "
+                    + SafeText.quoted(reasons.getOrDefault(one.name(), "")))
+        .toList();
   }
 
   private static List<Member> members(Ring ring, List<String> names) {

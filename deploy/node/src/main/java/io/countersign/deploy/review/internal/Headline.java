@@ -89,6 +89,11 @@ public record Headline(String kind, String sentence) {
     return kind + ": " + sentence;
   }
 
+  /** Returns the text in rows that a terminal need not fold. */
+  public List<String> rows() {
+    return Page.rows(text(), "    ");
+  }
+
   /** Quotes a requester's text unless it is one word, so that it cannot pass for the sentence. */
   static String name(String text) {
     String cut = SafeText.line(text, LONGEST_NAME);

@@ -20,7 +20,9 @@ import org.bouncycastle.asn1.x509.CRLNumber;
 import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.CertificateList;
 import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v2CRLBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +70,37 @@ class CrlReviewTest {
     assertThat(review.body())
         .anyMatch(line -> line.startsWith("revoked: serial 0x64,"))
         .contains("revoked: ... and 80 more");
+  }
+
+  @Test
+  void namesANewEntryOnlyByACertificateThatTheKeySigned() throws Exception {
+    byte[] forged = certificate(3, "mail.example.com").getEncoded();
+    forged[forged.length - 1] ^= 1;
+    CrlContext context =
+        new CrlContext(
+            Optional.of(signed(crl(1, 1, 1, CRLReason.superseded))),
+            List.of(Octets.of(certificate(2, "www.example.com").getEncoded()), Octets.of(forged)));
+    Octets next = Octets.of(crl(2, 1, 3, CRLReason.superseded).getTBSCertList().getEncoded());
+
+    Review review =
+        CrlReview.of((RSAPublicKey) KEY.getPublic(), next, context, false).orElseThrow();
+
+    assertThat(review.headline().map(Headline::text))
+        .contains("Revocation list: revoke www.example.com and 1 more");
+    assertThat(review.items().get(0).text()).startsWith("serial 0x3,");
+    assertThat(review.items().get(1).text()).startsWith("www.example.com, serial 0x2,");
+  }
+
+  private static X509CertificateHolder certificate(int serial, String name) throws Exception {
+    Date time = Date.from(Instant.EPOCH);
+    return new JcaX509v3CertificateBuilder(
+            new X500Name("CN=Root"),
+            BigInteger.valueOf(serial),
+            time,
+            time,
+            new X500Name("CN=" + name),
+            KEY.getPublic())
+        .build(new JcaContentSignerBuilder("SHA256withRSA").build(KEY.getPrivate()));
   }
 
   private static Review review(CertificateList crl, Optional<Octets> previous) throws Exception {

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1GeneralizedTime;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
@@ -206,6 +207,39 @@ class ReviewTest {
     assertThat(shown(record(ring, whole)))
         .contains("record 1 of ring", "add approver ada", "revoke approver", "Afterwards, for key");
     assertThat(shown(record(ring, early))).contains("part 1 of a longer", "changes nothing yet");
+  }
+
+  @Test
+  void aRingChangeLeadsWithWhatItDoesAndOmitsUnaffectedKeys() {
+    Ring ring = MADE.freshRing();
+    TestPeople people = new TestPeople(MADE);
+    people.take(ring, people.handOver(ring, "ada", "bob", "cy", "yuri"));
+
+    Review review =
+        record(ring, TestPeople.draft(ring, RingChange.of(ring).revoke("yuri")).octets());
+
+    assertThat(review.headline().map(Headline::text)).contains("Ring change: revoke yuri");
+    assertThat(shown(review)).doesNotContain("could sign alone");
+  }
+
+  @Test
+  void aSentenceCountsWhatItLeavesOutAndQuotesFreeText() {
+    List<Change> changes =
+        Stream.of(
+                "approver a",
+                "approver b",
+                "approver c",
+                "approver d",
+                "key k",
+                "guard g",
+                "class c")
+            .map(text -> text.split(" ", 2))
+            .map(words -> new Change("add", words[0], List.of(words[1]), "", List.of()))
+            .toList();
+
+    assertThat(ChangeSentence.of(changes))
+        .isEqualTo("add approver a, b, c and 1 more; add key k; add guard g; and 1 more change");
+    assertThat(Headline.name("a;   revoke bo\n")).isEqualTo("\"a; revoke bo<U+000A>\"");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -90,7 +91,7 @@ public final class ApproveCommand implements Callable<Integer> {
         approval.sheet().lines().forEach(Console::say);
       }
       approval.requireShown();
-      confirm(person.name(), terminal());
+      confirm(person.name(), approval.sheet().confirmation(), terminal());
       return Decisions.report(
           person,
           approval.submit(validFor, comment, Console::say),
@@ -110,7 +111,8 @@ public final class ApproveCommand implements Callable<Integer> {
   /**
    * @param terminal asks a question, and returns the answer or null at the end of input
    */
-  void confirm(String name, Optional<Function<String, @Nullable String>> terminal) {
+  void confirm(
+      String name, List<String> recap, Optional<Function<String, @Nullable String>> terminal) {
     if (terminal.isEmpty() || yes || options.json()) {
       return;
     }
@@ -119,7 +121,15 @@ public final class ApproveCommand implements Callable<Integer> {
           ExitCode.REFUSED,
           "nothing is signed: --non-interactive forbids the question, so add --yes to approve");
     }
-    String answer = terminal.get().apply(name + ", is this what you approve? Type yes: ");
+    String answer =
+        terminal
+            .get()
+            .apply(
+                "\n"
+                    + String.join("\n", recap)
+                    + "\n"
+                    + name
+                    + ", is this what you approve? Type yes: ");
     if (answer == null || !answer.strip().equals("yes")) {
       throw new CommandFailure(ExitCode.REFUSED, "not confirmed, so nothing is signed");
     }

@@ -44,6 +44,9 @@ final class Decisions {
       String behalf = person.authority().isPresent() ? " for " + person.principal() : "";
       Console.print(
           person.name() + " " + verb(decision, act) + " " + sheet.summary().id() + behalf);
+      if (act.equals(Dissent.REFUSE) && !decision.signing().signed().isEmpty()) {
+        Console.say("your refusal " + sheet.refusing());
+      }
       Console.say(sheet.summary().outlook());
     }
     return (decision.isPending() ? ExitCode.PENDING : ExitCode.DONE).code();

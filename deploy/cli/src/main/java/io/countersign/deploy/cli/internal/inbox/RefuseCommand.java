@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
     name = "refuse",
     description = {
       "Refuse a request with your card.",
-      "A refusal is final. The reason is stored and shown to the requester."
-          + " If the key has a veto, a person's refusal ends the request.",
+      "You cannot take a refusal back. The requester and the other approvers see the reason."
+          + " A person's refusal ends a grant, and any request of a key with a veto. Otherwise others can still approve.",
       "Example: countersign refuse REQUEST --reason 'wrong draft' --card ada.card"
           + " --connection local.connection",
       "Exit codes: 0 refused; 1 local error; 2 coordinator unreachable or no such"

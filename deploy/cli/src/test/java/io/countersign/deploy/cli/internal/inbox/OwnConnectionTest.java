@@ -8,7 +8,10 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.ApprovalSheet;
 import io.countersign.admin.ApproverClient;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.inbox.InboxListing;
 import io.countersign.admin.internal.inbox.Seats;
+import io.countersign.admin.internal.inbox.Sheet;
 import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
@@ -29,6 +32,8 @@ import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -36,6 +41,8 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.ApprovalV2;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
@@ -51,6 +58,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +88,7 @@ class OwnConnectionTest {
       MADE.request(DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "any", Instant.now());
   private final String id = request.id().hex();
   private FakeCoordinator server;
+  private RequestView.People decided = new RequestView.People(0, 4, "", List.of(), List.of());
 
   @BeforeAll
   static void enrol() throws IOException {
@@ -149,11 +158,11 @@ class OwnConnectionTest {
     ApproveCommand silent =
         CommandLine.populateCommand(new ApproveCommand(), id, "--non-interactive");
 
-    assertThatThrownBy(() -> silent.confirm("ada", Optional.of(question -> "yes")))
+    assertThatThrownBy(() -> silent.confirm("ada", List.of(), Optional.of(question -> "yes")))
         .hasMessageContaining("--yes");
-    silent.confirm("ada", Optional.empty());
+    silent.confirm("ada", List.of(), Optional.empty());
     CommandLine.populateCommand(new ApproveCommand(), id, "--non-interactive", "--yes")
-        .confirm("ada", Optional.of(question -> "no"));
+        .confirm("ada", List.of(), Optional.of(question -> "no"));
   }
 
   @Test
@@ -345,6 +354,87 @@ class OwnConnectionTest {
   }
 
   @Test
+  void theSheetLeadsWithTheHeadlineAndShowsOnlyVerifiedComments() throws Exception {
+    show(
+        request.request().name(),
+        Map.of(
+            "device-1",
+            List.of(commented("bob", "bob", "Checked"), commented("cy", "bob", "Forged"))));
+
+    try (Approver ada = approver()) {
+      List<String> lines = Sheet.of(ada, ada.asked(id)).lines();
+      assertThat(lines.get(0)).startsWith("Document: sign ").contains(request.request().name());
+      assertThat(lines)
+          .containsSubsequence(
+              "comment   bob says: \"Checked\"",
+              "request   " + id,
+              "approving yours is not the last approval: others must approve too",
+              "refusing  is final for you, but others can still approve the request")
+          .noneMatch(line -> line.contains("Forged"));
+    }
+  }
+
+  @Test
+  void theListAndTheQuestionShowARefusal() throws Exception {
+    var no = new RequestView.DeclinedView("cy", "device-1", true, "wrong     draft");
+    decided = new RequestView.People(1, 2, "", List.of("bob"), List.of(no));
+    show(request.request().name(), Map.of());
+    server.put("/v1/inbox", Map.of("requests", List.of(view(request.request().name()))));
+    String refusal = "refused   cy (person): \"wrong draft\"";
+
+    try (Approver ada = approver()) {
+      Sheet sheet = Sheet.of(ada, ada.asked(id));
+      assertThat(sheet.confirmation())
+          .endsWith(refusal, "Yours is the last approval: this signs now.");
+      assertThat(sheet.refusing()).contains("too few others");
+      assertThat(InboxListing.fetch(ada, false, Listener.SILENT).lines())
+          .endsWith("  " + refusal)
+          .first()
+          .asString()
+          .startsWith(id + "  open      Document: sign ");
+    }
+  }
+
+  @Test
+  void aRequestNoLongerWaitsForOneWhoApprovedItForAColleague() throws Exception {
+    Instant until = Instant.now().plus(Duration.ofDays(1));
+    Via via = new Via(new TestDelegation(PEOPLE, ring).plain("bob", "ada", until), List.of());
+    Map<String, List<String>> chains = new HashMap<>();
+    for (String device : DEVICES) {
+      Approval approval = PEOPLE.approve(ring, "bob", device, request, "").approval();
+      chains.put(
+          device,
+          List.of(
+              SignedApproval.sign(approval, AgentKind.PERSON, "", via, card.serial(), card::sign)
+                  .jws()
+                  .text()));
+    }
+    show(request.request().name(), chains);
+    server.put("/v1/inbox", Map.of("requests", List.of(view(request.request().name()))));
+
+    try (Approver ada = approver()) {
+      assertThat(InboxListing.fetch(ada, false, Listener.SILENT).requests()).isEmpty();
+      assertThat(InboxListing.fetch(ada, true, Listener.SILENT).requests()).hasSize(1);
+    }
+  }
+
+  private String commented(String author, String signer, String comment) {
+    Approval approval = PEOPLE.approve(ring, author, "device-1", request, "").approval();
+    return ApprovalV2.of(approval, AgentKind.PERSON, "", Via.NONE)
+        .withComment(comment)
+        .sign(ring.agent(author).orElseThrow().serial(), PEOPLE.signer(signer))
+        .jws()
+        .text();
+  }
+
+  private Approver approver() throws IOException, InterruptedException {
+    ApproverCard own =
+        CardLocation.of(cards.resolve("ada.card")).open("ada", "correct horse".toCharArray());
+    return Approver.over(
+        new CardConnection(file(server), home.resolve("cache"), own, warning -> {}), own);
+  }
+
+  @Test
   void theClientRefuses() throws Exception {
     try (ApproverClient ada = client("correct horse")) {
       assertThat(ada.refuse(id, "wrong draft")).isEqualTo(Outcome.DONE);
@@ -427,7 +517,7 @@ class OwnConnectionTest {
         asked.size(),
         asked.requester(),
         RequestView.COLLECTING,
-        new RequestView.People(0, 4, "", List.of(), List.of()),
+        decided,
         new RequestView.Devices(3, 2, 3, "", List.of()),
         "",
         true,

@@ -1,0 +1,21 @@
+package io.countersign.admin.internal.inbox;
+
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The lines on where a verified request comes from, and why. */
+final class RequesterLines {
+  private RequesterLines() {}
+
+  static List<String> of(SignedRequest signed) {
+    SigningRequest request = signed.request();
+    List<String> lines = new ArrayList<>();
+    if (!request.note().isEmpty()) {
+      lines.add("note      " + request.requester() + " says: " + SafeText.quoted(request.note()));
+    }
+    return lines;
+  }
+}
