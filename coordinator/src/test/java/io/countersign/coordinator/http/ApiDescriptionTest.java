@@ -153,6 +153,7 @@ class ApiDescriptionTest {
     calls.put("showCrl", () -> signedAsCa("crl", TestCrls.crl(1, 5), "crl"));
     calls.put("compareRevocations", () -> api.send("/v1/keys/main/revocations", "", ""));
     calls.put("showCrlToAgent", () -> api.call(ADA, entry + "/crl", ""));
+    calls.put("showRevokedToAgent", () -> api.call(ADA, entry + "/revoked", ""));
     calls.put("showChain", () -> api.send("/v1/keys/main/chain", "", ""));
     calls.put(
         "importChain",
