@@ -13,7 +13,7 @@ const OWN_CODES = { 'a batch with a wrong entry': 'request:digest', 'a grant for
 for (const [name, { act }] of Object.entries(inputs.decisions)) {
   test(`as in Java: ${name}`, async () => {
     const { id, inbox, mock } = await scene(name);
-    const decided = inbox.open(id).then((opened) => inbox[act](opened, act === 'approve' ? { validFor: 600 } : 'falsche Größe'));
+    const decided = inbox.open(id).then((opened) => inbox[act](opened, act === 'approve' ? { validFor: 600, comment: opened.request.note } : 'falsche Größe'));
     assert.deepEqual(await decided.then(() => mock.received, (e) => e.check ?? e), OWN_CODES[name] ?? expected[name]);
     if (typeof expected[name] === 'string') assert.deepEqual(mock.received, []);
   });

@@ -67,6 +67,7 @@ final class FreshVectors {
     keySetApart();
     people();
     requests();
+    notes();
     mandates();
     records();
     chains();
@@ -219,6 +220,18 @@ final class FreshVectors {
     altered("no right to the key", VISITOR, "ada", "main(.*)operator", "swa$1visitor");
     altered("a service's request", SERVICE, "ada", REQUESTER, SERVICE);
     altered("a service at the admin key", SERVICE, "ada", "main(.*)operator", "swa$1" + SERVICE);
+  }
+
+  private void notes() {
+    Map.of(
+            "a note", "Größe <2.4>",
+            "an empty note", "",
+            "a note with a hidden character", "a\u202eb",
+            "a note with two spaces", "a  b",
+            "a note that is too long", "🚀".repeat(65))
+        .forEach(
+            (name, note) ->
+                altered(name, REQUESTER, "ada", "\"v\":1(.*)}", "\"v\":2$1,\"note\":\"" + note + "\"}"));
   }
 
   private void altered(String name, String signer, String person, String pattern, String with) {

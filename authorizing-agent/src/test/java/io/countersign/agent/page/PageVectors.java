@@ -1,5 +1,6 @@
 package io.countersign.agent.page;
 
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -44,7 +45,7 @@ record PageVectors(
 
   /**
    * @param content empty if only the digest is sent
-   * @param act {@code approve}, or that of a {@link Dissent}
+   * @param act {@code approve}, which repeats the request's note as its comment, or that of a {@link Dissent}
    */
   record Decision(
       String person,
@@ -131,8 +132,9 @@ record PageVectors(
       return List.of(hand.dissent(id, one.request(), one.act(), "falsche Größe").jws().text());
     }
     Octets content = one.content().length() == 0 ? null : one.content();
+    String comment = SignedRequest.verified(one.request(), ring).request().note();
     return hand
-        .approveAll(id, one.request(), content, one.chains(), Duration.ofMinutes(10))
+        .approveAll(id, one.request(), content, one.chains(), Duration.ofMinutes(10), comment)
         .stream()
         .map(approval -> approval.jws().text())
         .toList();
