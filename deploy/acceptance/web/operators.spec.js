@@ -9,13 +9,13 @@ import { axe, launch, newPerson, press, reach, setUpApp, signOut, typeCode } fro
 
 const { SERVICE, SCREENSHOTS } = process.env;
 const PASSWORD = 'a test password';
+const CHROMIUM_ONLY = { skip: Boolean(process.env.FIREFOX) && "it needs Chromium's virtual passkey or warning page" };
 
-let browser, demo, auditor;
+let browser, demo;
 
 before(async () => {
   browser = await launch('--host-resolver-rules=MAP service.test 127.0.0.1', '--no-proxy-server');
   demo = await newPerson(browser, 'local:demo');
-  auditor = await newPerson(browser, 'local:auditor', { passkey: true });
 });
 
 after(() => browser?.close());
@@ -88,7 +88,8 @@ test('an operator unseals and quiesces, and a security officer rotates', async (
   }
 });
 
-test('an auditor signs in with a passkey, reads the log, and can change nothing', async () => {
+test('an auditor signs in with a passkey, reads the log, and can change nothing', CHROMIUM_ONLY, async () => {
+  const auditor = await newPerson(browser, 'local:auditor', { passkey: true });
   await visit(demo, 'Account');
   await demo.page.getByLabel('Logon name').fill(auditor.name);
   await press(demo.page, 'Invite');
@@ -113,7 +114,7 @@ test('an auditor signs in with a passkey, reads the log, and can change nothing'
 });
 
 // Chromium exempts localhost and virtual authenticators, so this page has another host name and none.
-test('a person who dismissed the certificate warning learns why passkeys fail', async () => {
+test('a person who dismissed the certificate warning learns why passkeys fail', CHROMIUM_ONLY, async () => {
   const page = await browser.newPage();
   await assert.rejects(page.goto(SERVICE.replace('localhost', 'service.test')), /ERR_CERT/);
   await page.locator('#details-button').click();

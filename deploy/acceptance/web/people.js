@@ -10,7 +10,11 @@ const STEP_MS = 30_000;
 
 /** Starts $FIREFOX over WebDriver BiDi, or $CHROMIUM, or the chromium on the PATH. */
 export function launch(...options) {
-  if (process.env.FIREFOX) return firefox.launch({ channel: 'moz-firefox', executablePath: process.env.FIREFOX });
+  if (process.env.FIREFOX) {
+    // The panel of downloads would take the keyboard.
+    const firefoxUserPrefs = { 'browser.download.alwaysOpenPanel': false, 'browser.download.panel.shown': true };
+    return firefox.launch({ channel: 'moz-firefox', executablePath: process.env.FIREFOX, firefoxUserPrefs });
+  }
   const onPath = process.env.PATH.split(delimiter).map((folder) => join(folder, 'chromium'));
   const executablePath = process.env.CHROMIUM ?? onPath.find(existsSync);
   if (!executablePath) throw new Error('no browser: install chromium, or set CHROMIUM');
