@@ -1,10 +1,13 @@
 // What people and CI systems say about a request: its note, its CI job, comments and refusals.
 import { h, safeText, withoutCodes } from '../ui/dom.js';
 import { card, facts, notice } from '../ui/parts.js';
+import { folded, sentence } from './document.js';
 import { isOver, refusalsOf } from './progress.js';
 
 /** @import {Comment} from '../core/approval.js' */
 /** @import {RequestView, Signed} from '../core/request.js' */
+
+const MAIN_CLAIMS = ['repository', 'subject', 'branch', 'tag', 'ref', 'commit'];
 
 /** Shows a text as its author's claim. @param {Comment} comment */
 export const says = ({ author, text }) => h('span', { class: 'says' }, safeText(author), ' says: ', h('q', {}, safeText(text)));
@@ -12,16 +15,17 @@ export const says = ({ author, text }) => h('span', { class: 'says' }, safeText(
 /** @param {Signed} signed */
 export const noteOf = ({ request: { requester, note } }) => note && says({ author: requester, text: note });
 
-/** @param {Signed} signed @returns {import('../ui/dom.js').Child[][]} */
-export const jobFacts = ({ job }) => Object.entries(job ?? {}).map(([label, value]) => [label, safeText(value)]);
+/** Lists a job's repository, branch and commit, or else its other claims. @param {Signed['job']} job */
+export const jobFacts = (job, main = true) => Object.entries(job ?? {})
+  .filter(([label]) => MAIN_CLAIMS.includes(label.toLowerCase()) === main).map(([label, value]) => [sentence(label), safeText(value)]);
+
+/** @param {Signed['job']} job */
+export const jobCard = (job) => jobFacts(job).length > 0 &&
+  card('CI job', facts(jobFacts(job)), folded('More from the CI system’s token', facts(jobFacts(job, false))));
 
 /** @param {Signed} signed */
-export function originCard(signed) {
-  const note = noteOf(signed);
-  return (note || signed.job) && card(null,
-    note && h('div', {}, note, h('p', { class: 'muted small' }, 'The requester’s claim. It is signed, but nobody has checked that it is true.')),
-    signed.job && [h('div', {}, h('h2', {}, 'CI job'), h('p', { class: 'muted small' }, 'Stated and signed by the CI system.')), facts(jobFacts(signed))]);
-}
+export const noteCard = (signed) => signed.request.note && card(null, h('div', {}, noteOf(signed),
+  h('p', { class: 'muted small' }, 'The requester’s claim. It is signed, but nobody has checked that it is true.')));
 
 /** @param {Comment[]} comments */
 export const commentsCard = (comments) => comments.length > 0 && card('Approvers’ comments', comments.map(says));

@@ -75,7 +75,7 @@ export function decisionCard({ inbox, opened, headline, acting, warnings, onView
       body: [
         // With the focus in a field, a second Enter would sign, and a phone's keyboard would cover the text.
         h('div', { tabindex: -1, autofocus: true }, subject()), noteOf(opened),
-        facts([['Key', request.key], ['Asked by', request.requester], ...jobFacts(opened).slice(0, 3), you !== 'You' && ['In the name of', approver]]),
+        facts([['Key', request.key], ['Asked by', request.requester], ...jobFacts(opened.job), you !== 'You' && ['In the name of', approver]]),
         warnings.length > 0 && notice('warn', `The sheet has ${warnings.length === 1 ? 'a warning' : `${warnings.length} warnings`}`),
         outlook,
         field('Comment (optional)', comment, 'Other approvers see it, and it stays in the evidence.'),

@@ -3,7 +3,7 @@ import { base64url } from '../core/bytes.js';
 import { hashFile } from '../core/digest.js';
 import { dateTime, fill, h, safeText } from '../ui/dom.js';
 import { card, errorNotice, facts, notice, pageHead, table } from '../ui/parts.js';
-import { commentsCard, says } from './context.js';
+import { commentsCard, jobCard, says } from './context.js';
 import { decoded, sizeOf } from './document.js';
 
 const MAX_EVIDENCE = 8 << 20;
@@ -14,7 +14,7 @@ const MAX_CONTENT = 1 << 20;
  * @typedef {{name: string, approvals: {agent: string, via?: {text: string}, comments?: Record<string, string>}[]}} Device
  * @typedef {{good: false, check: string, detail: string} | {good: true, digest: string, size: number,
  *   documentChecked: boolean, evidence: {name: string, key: string, algorithm: string, requester: string,
- *   request: string, record: number, released: number, devices: Device[], note?: string,
+ *   request: string, record: number, released: number, devices: Device[], note?: string, job?: Record<string, string>,
  *   under?: {kind: string, number: number, count: number, note?: string}}}} Report
  */
 
@@ -97,7 +97,7 @@ function report(found) {
       under?.note && [`Note on the ${under.kind}`, says({ author: requester, text: under.note })],
       ['Request', h('code', {}, request)], ['Record', record],
     ])),
-    commentsCard([...comments.values()]),
+    jobCard(found.evidence.job), commentsCard([...comments.values()]),
     card('Devices that signed', table('Devices that signed', ['Device', 'Approved by'], devices.map((device) =>
       [device.name, safeText(device.approvals.map(({ agent, via }) => via?.text ?? agent).join('; '))]))),
   ];

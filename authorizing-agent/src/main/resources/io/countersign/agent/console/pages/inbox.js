@@ -5,7 +5,7 @@ import { isOwn, serves } from '../core/rights.js';
 import { announce, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { arrange, keepingFocus } from '../ui/list.js';
 import { badge, button, empty, icon, pageHead } from '../ui/parts.js';
-import { noteOf } from './context.js';
+import { jobFacts, noteOf } from './context.js';
 import { headlineOf, review } from './document.js';
 import { staleNotice } from './live.js';
 import { approvals, approvedFor, decisionOf, isOver, refusalsOf, stateBadge } from './progress.js';
@@ -171,7 +171,7 @@ function drawRow(row, me, seat = me) {
       h('span', { class: 'muted small' },
         signed && signed.request.purpose === 'document' && !headline.includes(view.name) && [safeText(view.name), ' · '],
         'Key ', safeText(view.key), ' · asked by ', safeText(view.requester), ' ', time(view.accepted)),
-      signed && signed.job && h('span', { class: 'says muted small' }, 'CI job: ', safeText(Object.values(signed.job).slice(0, 3).join(' · '))),
+      signed && signed.job && h('span', { class: 'says muted small' }, 'CI job', jobFacts(signed.job).map(([, value]) => [' · ', value])),
       refusalsOf(view).filter(({ agent }) => agent !== me).map(({ agent, reason }) =>
         h('span', { class: 'says refusal small' }, safeText(agent), ' refused: ', h('q', {}, safeText(withoutCodes(reason)))))),
     h('span', { class: 'row' }, check === 'failed' ? badge(mark, 'bad') : [own, view.state !== 'collecting' && stateBadge(view)]),

@@ -10,7 +10,7 @@ import { hashWords } from '../core/words.js';
 import { dateTime, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { button, card, empty, errorNotice, facts, icon, notice, pageHead } from '../ui/parts.js';
-import { commentsCard, originCard, refusalNotice } from './context.js';
+import { commentsCard, jobCard, noteCard, refusalNotice } from './context.js';
 import { batchCopies, copiesCard, csrCopy, oneCopy, packageCopy } from './copies.js';
 import { decisionCard } from './decision.js';
 import { batchList, decoded, downloadLink, folded, grantTerms, headlineOf, preview, review, reviewed, sentence, sizeOf, warningList } from './document.js';
@@ -150,7 +150,7 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
       'Key ', h('strong', {}, request.key), ' · asked by ', h('strong', {}, request.requester), ` · ${request.notAfter * 1000 > Date.now() ? 'expires' : 'ended'} `, time(request.notAfter)]),
     stale, refusals, warningList(warnings),
     h('div', { class: 'split sheet' },
-      h('div', { class: 'stack' }, originCard(opened), comments,
+      h('div', { class: 'stack' }, noteCard(opened), jobCard(opened.job), comments,
         card(null, h('div', { class: 'row between' }, h('h2', {}, safeText(sentence(described?.title ?? 'The document'))),
           content && downloadLink(request.name, content, signal)), problem, body),
         copies),
@@ -225,7 +225,8 @@ function standing(ring, { request }, view) {
     why && h('p', { class: 'muted small' }, safeText(sentence(why.slice(0, 600)))),
     facts([
       ['Approved', members(approved)],
-      refused.length > 0 && ['Refused', [...new Set(refusals.map((each) => `${each.agent}: ${withoutCodes(each.reason)}`))].map((text) => h('div', {}, safeText(text)))],
+      refused.length > 0 && ['Refused', [...new Set(refusals.map((each) => `${each.agent}: ${ring.kind(each.agent) === 'person' ? each.reason : withoutCodes(each.reason)}`))]
+        .map((text) => h('div', {}, safeText(text)))],
       !isOver(view) && ['Awaited', members(awaited)],
     ]),
     h('a', { href: `#/timeline/${view.id}` }, 'See the timeline'),
