@@ -231,7 +231,12 @@ final class FreshVectors {
             "a note that is too long", "🚀".repeat(65))
         .forEach(
             (name, note) ->
-                altered(name, REQUESTER, "ada", "\"v\":1(.*)}", "\"v\":2$1,\"note\":\"" + note + "\"}"));
+                altered(
+                    name,
+                    REQUESTER,
+                    "ada",
+                    "\"v\":1(.*)}",
+                    "\"v\":2$1,\"note\":\"" + note + "\"}"));
   }
 
   private void altered(String name, String signer, String person, String pattern, String with) {

@@ -1,6 +1,5 @@
 package io.countersign.agent.page;
 
-import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -10,6 +9,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -45,7 +45,8 @@ record PageVectors(
 
   /**
    * @param content empty if only the digest is sent
-   * @param act {@code approve}, which repeats the request's note as its comment, or that of a {@link Dissent}
+   * @param act {@code approve}, which repeats the request's note as its comment, or that of a
+   *     {@link Dissent}
    */
   record Decision(
       String person,
