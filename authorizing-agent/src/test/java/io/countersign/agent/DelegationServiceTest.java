@@ -81,6 +81,7 @@ class DelegationServiceTest {
   private final List<String> submitted = new ArrayList<>();
   private DelegationHistory history = new DelegationHistory();
   private long validFor = 3600;
+  private String comment = "";
   private final Path folder;
   private Instant now = Asking.NOW;
   private String unloggable = "";
@@ -138,6 +139,17 @@ class DelegationServiceTest {
             "delegation-statement",
             "delegation-statement",
             "delegation-used");
+  }
+
+  @Test
+  void eachDelegateSignsTheirOwnComment() throws InterruptedException {
+    String certificate = delegate(2, 0);
+    comment = "read it";
+    assertThat(act("ben", APPROVE, certificate, REQUEST).missing()).isOne();
+    comment = "built it";
+
+    assertThat(verified(act("cy", APPROVE, certificate, REQUEST)).comments())
+        .isEqualTo(Map.of("ben", "read it", "cy", "built it"));
   }
 
   @Test
@@ -712,7 +724,9 @@ class DelegationServiceTest {
       Map<String, List<String>> chains)
       throws InterruptedException {
     String id = certificate.isEmpty() ? "" : DelegationCertificate.read(certificate).id();
-    Statement said = Statement.of(person, act, id.isEmpty() ? "desk" : "ada", id, request, now);
+    Statement said =
+        Statement.of(person, act, id.isEmpty() ? "desk" : "ada", id, request, now)
+            .withComment(comment);
     Matter matter =
         new Matter(
             request.jws().text(), Octets.of(Asking.DOCUMENT), chains, Map.of(), validFor, "why");

@@ -3,7 +3,9 @@ package io.countersign.coordinator.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Tcp.ServerBinding;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.CoordinatorCommand;
@@ -40,6 +42,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -59,6 +62,7 @@ final class ApiFixture {
   private final HttpClient terminal;
   private volatile HttpApi.Answers answers;
   private final AtomicInteger engines = new AtomicInteger();
+  private final AtomicInteger fronts = new AtomicInteger();
 
   /**
    * @param document the document to sign
@@ -124,6 +128,31 @@ final class ApiFixture {
             coordinator.system().scheduler())
         .toCompletableFuture()
         .get();
+  }
+
+  /** Has the routes see these versions of the nodes. */
+  void announce(Map<String, Integer> versions) {
+    ActorRef<CoordinatorCommand> front =
+        coordinator
+            .system()
+            .systemActorOf(
+                Behaviors.receiveMessage(
+                    (CoordinatorCommand command) -> {
+                      if (command instanceof CoordinatorCommand.GetFormatVersions asked) {
+                        asked.replyTo().tell(versions);
+                      } else {
+                        coordinator.system().tell(command);
+                      }
+                      return Behaviors.same();
+                    }),
+                "front-" + fronts.incrementAndGet(),
+                Props.empty());
+    answers =
+        HttpApi.serving(
+            coordinator.system(),
+            front,
+            setup(Clock.systemUTC()),
+            made.agreement(TestRing.COORDINATOR));
   }
 
   /** Answers as a standby from now on. */

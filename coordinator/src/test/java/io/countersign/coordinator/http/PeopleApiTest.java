@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.MandateSamples;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.ApprovalV2;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -70,6 +73,39 @@ class PeopleApiTest {
       ApiFixture.json(call(name, path + "/approval", approvals.toString()));
     }
     assertThat(read("cy", path + "?wait=30").at("/view/state").asText()).isEqualTo("signed");
+  }
+
+  @Test
+  void notesAndCommentsWaitUntilEveryNodeReadsThem() throws Exception {
+    SignedRequest plain = api.submit();
+    String noted =
+        api.body(
+            SignedRequest.sign(
+                plain.request().withNote("why"),
+                plain.jws().keyId(),
+                MADE.identity(TestRing.REQUESTER)::sign));
+    String path = "/v1/inbox/" + plain.id().hex() + "/approval";
+    String commented =
+        ApprovalV2.of(
+                PEOPLE.approve(RING, "ada", "device-1", plain, "").approval(),
+                AgentKind.PERSON,
+                "",
+                Via.NONE)
+            .withComment("fine")
+            .sign(serial("ada"), PEOPLE.signer("ada"))
+            .jws()
+            .text();
+
+    api.announce(Map.of("device-1", 4, "device-2", 3));
+    assertThat(api.send("/v1/requests", noted, "").body())
+        .contains("remark:nodes: a note needs a newer Countersign on device-2:");
+    assertThat(call("ada", path, commented).body())
+        .contains("remark:nodes: a comment needs a newer Countersign on device-2:");
+
+    api.announce(Map.of("device-1", 4, "device-2", 4));
+    assertThat(api.send("/v1/requests", noted, "").statusCode()).isEqualTo(202);
+    assertThat(ApiFixture.json(call("ada", path, commented)).at("/chains/device-1/0").asText())
+        .isEqualTo(commented);
   }
 
   @Test

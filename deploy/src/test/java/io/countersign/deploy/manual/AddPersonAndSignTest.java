@@ -14,17 +14,25 @@ import io.countersign.agent.internal.CardLocation;
 import io.countersign.client.Outcome;
 import io.countersign.client.internal.Deadline;
 import io.countersign.deploy.ceremony.TestRingOfPeople;
+import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
+import io.countersign.deploy.review.internal.EvidenceText;
+import io.countersign.deploy.review.internal.EvidenceView;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Signature;
@@ -155,6 +163,36 @@ class AddPersonAndSignTest {
   }
 
   @Test
+  void theEvidenceHasTheNoteAndTheComments() throws Exception {
+    String file = Files.writeString(home.resolve("release"), "A release.").toString();
+    assertThat(sign(file, "--wait=0", "--note=Fixes\n\"42\"")).isEqualTo(4);
+    String id = PEOPLE.get(0).waiting().get(0);
+    assertThat(sign(file, "--wait=0", "--note=Fixes \"42\"")).isEqualTo(4);
+    for (ApproverClient person : PEOPLE) {
+      person.approve(person.read(id), "Read by " + person.name());
+    }
+    assertThat(sign(file, "--wait=2m", "--evidence")).isZero();
+
+    EvidenceReport report =
+        EvidenceCheck.report(
+            EvidenceFile.parse(Files.readAllBytes(Path.of(file + ".evidence"))),
+            current().genesis());
+    assertThat(EvidenceText.lines(report))
+        .containsOnlyOnce(
+            "note from " + report.findings().request().requester() + ": \"Fixes \\\"42\\\"\"",
+            "comment from ada: \"Read by ada\"",
+            "comment from bo: \"Read by bo\"");
+    assertThat(Json.write(EvidenceView.of(report)))
+        .asString(StandardCharsets.UTF_8)
+        .contains("\"note\":\"Fixes ", "\"comments\":{\"bo\":\"Read by bo\"}");
+  }
+
+  private static int sign(String file, String wait, String option) {
+    return CountersignCommand.commandLine()
+        .execute("sign", file, wait, option, "--home=" + home, "--ring=team");
+  }
+
+  @Test
   void takesABackup(@TempDir Path usb) throws Exception {
     AdministratorClient.Result taken =
         approved(() -> admin.backUp(List.of("amber"), List.of("ada", "bo"), 2, usb, WAIT));
@@ -165,7 +203,12 @@ class AddPersonAndSignTest {
 
   @Test
   void resumesAChangeOfQuorum() throws Exception {
-    String id = admin.setQuorum("main", 3, List.of("amber"), Duration.ZERO).request().orElseThrow();
+    String id =
+        admin
+            .withNote("Audit")
+            .setQuorum("main", 3, List.of("amber"), Duration.ZERO)
+            .request()
+            .orElseThrow();
 
     assertThat(admin.setQuorum("main", 3, List.of("amber"), Duration.ZERO).request()).contains(id);
     approved(() -> admin.setQuorum("main", 3, List.of("amber"), WAIT));

@@ -24,8 +24,8 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.ApprovalV2;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.internal.rehearsal.CardProof;
@@ -145,6 +145,7 @@ class HeldKeyTest {
     String substitution = delegation.substitution("ada", 1, until, "bo");
     card.sign(again(delegation.plain("ada", "bo", until)));
     card.sign(approval("ada", Via.NONE));
+    card.sign(approval("ada", Via.NONE, "fine"));
     card.sign(approval("bo", new Via(delegation.plain("bo", "ada", until), List.of())));
     long before = status().counter();
     for (byte[] refused :
@@ -155,6 +156,7 @@ class HeldKeyTest {
             input(SigningRequest.TYPE, Json.write(Map.of())),
             again(substitution),
             approval("bo", Via.NONE),
+            approval("bo", Via.NONE, "fine"),
             approval("ada", new Via(substitution, List.of())),
             approval("ada", new Via("", List.of("statement"))))) {
       assertThatThrownBy(() -> card.sign(refused)).isInstanceOf(CardException.class);
@@ -586,11 +588,17 @@ class HeldKeyTest {
   }
 
   private byte[] approval(String agent, Via via) {
+    return approval(agent, via, "");
+  }
+
+  private byte[] approval(String agent, Via via, String comment) {
     String hex = "00".repeat(32);
     Approval approval =
         new Approval(1, hex, "device-1", serial(), hex, "main", "document", agent, 1, 2);
     return again(
-        SignedApproval.sign(approval, AgentKind.PERSON, "", via, serial(), bytes -> new byte[256])
+        ApprovalV2.of(approval, AgentKind.PERSON, "", via)
+            .withComment(comment)
+            .sign(serial(), bytes -> new byte[256])
             .jws()
             .text());
   }

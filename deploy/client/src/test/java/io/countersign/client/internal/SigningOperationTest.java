@@ -68,6 +68,20 @@ class SigningOperationTest {
   }
 
   @Test
+  void forgetsARequestWhoseNoteTheRingCannotRead() {
+    SigningOperation refused =
+        new SigningOperation(
+            stored,
+            (wait, seen) -> {
+              throw Notes.unreadableBy("amber");
+            });
+
+    assertThatThrownBy(() -> refused.ask(Duration.ZERO, seen -> {}))
+        .hasMessageContaining("leave the note out");
+    assertThat(steps).containsExactly("forget");
+  }
+
+  @Test
   void askingAloneLeavesASignedRequestStored() throws Exception {
     assertThat(answering("signed", true, true).ask(Duration.ZERO, seen -> {}).isDone()).isTrue();
     assertThat(steps).isEmpty();
