@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.RequestKind;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
@@ -139,7 +140,7 @@ public final class Admission {
    */
   public static Optional<Octets> idOf(String text) {
     try {
-      Jws jws = Jws.parse(text, SigningRequest.TYPE, SignedRequest.MAX_CHARS);
+      Jws jws = JobRequests.parse(text);
       return Optional.of(jws.payloadSha256());
     } catch (EvidenceException e) {
       return Optional.empty();

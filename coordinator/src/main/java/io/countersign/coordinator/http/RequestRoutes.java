@@ -77,7 +77,7 @@ final class RequestRoutes {
         pathPrefix(segment(), prefix -> oneRequest(request, prefix, requester)));
   }
 
-  private Route oneRequest(HttpRequest request, String prefix, String requester) {
+  Route oneRequest(HttpRequest request, String prefix, String requester) {
     Supplier<CompletionStage<Octets>> id = () -> resolve(request, prefix, requester);
     Supplier<CompletionStage<CoordinatorCommand.Found>> now =
         () -> id.get().thenCompose(full -> found(full, requester, Duration.ZERO));
@@ -152,7 +152,7 @@ final class RequestRoutes {
         .thenApply(Routes::ok);
   }
 
-  private CompletionStage<Submitted> submitIfAdmitted(
+  CompletionStage<Submitted> submitIfAdmitted(
       SignedRequest signed, SubmitBody body, Duration waitFor) {
     return new ContentAdmission(asker, setup.ring())
         .refusal(signed, body.content())
@@ -190,7 +190,7 @@ final class RequestRoutes {
             });
   }
 
-  private SignedRequest admitted(SubmitBody body, String requester) {
+  SignedRequest admitted(SubmitBody body, String requester) {
     SignedRequest signed;
     try {
       signed =
@@ -270,7 +270,7 @@ final class RequestRoutes {
    *
    * @param known true if the request was accepted earlier or has already ended
    */
-  private record Submitted(RequestView view, boolean known) {
+  record Submitted(RequestView view, boolean known) {
     HttpResponse response() {
       return known
           ? Routes.ok(view)
@@ -371,8 +371,7 @@ final class RequestRoutes {
     return ByteString.fromString("event: request\ndata: " + json + "\n" + id + "\n");
   }
 
-  private CompletionStage<CoordinatorCommand.Found> found(
-      Octets id, String requester, Duration waitFor) {
+  CompletionStage<CoordinatorCommand.Found> found(Octets id, String requester, Duration waitFor) {
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.Reply> replyTo) ->

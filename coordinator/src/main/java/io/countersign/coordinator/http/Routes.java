@@ -39,6 +39,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.oidc.JobCall;
 import io.countersign.protocol.internal.sealed.SealedRecipient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +71,10 @@ final class Routes {
   private static final Set<String> FOR_CARDS = Set.of("inbox", "records", "attachments");
 
   private static final Set<List<String>> PUBLIC =
-      Set.of(List.of("v1", "challenge"), List.of("v1", "revoked-services"));
+      Set.of(
+          List.of("v1", "challenge"),
+          List.of("v1", "revoked-services"),
+          List.of("v1", "oidc-keys"));
 
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
 
@@ -89,6 +93,7 @@ final class Routes {
   private final OverviewRoutes overview;
   private final MetricsRoute metrics;
   private final Optional<SealedRoutes> sealed;
+  private final JobRoutes jobs;
   private final AgentCalls calls;
   private final HttpResponse description = readDescription();
 
@@ -111,6 +116,7 @@ final class Routes {
     this.records = new RecordRoutes(setup, asker, bodies, disk);
     EvidenceRoutes evidence = new EvidenceRoutes(setup.records(), disk);
     this.requests = new RequestRoutes(setup, asker, bodies, evidence);
+    this.jobs = new JobRoutes(setup, asker, bodies, requests, records);
     this.calls = new AgentCalls(setup, System::nanoTime);
     this.authority = new CaRoutes(CaService.get(system), ring, bodies);
     this.attachments = new AttachmentRoutes(CaService.get(system), setup, bodies);
@@ -166,6 +172,14 @@ final class Routes {
   }
 
   private Route byCredentials(HttpRequest request) {
+    if (JobRoutes.isByJob(request)) {
+      JobCall.Caller job = jobs.caller(request);
+      return handleExceptions(
+          problems.handler(request, job::requester),
+          () ->
+              authenticated(
+                  request, job.requester(), answers::bounded, () -> jobs.routes(request, job)));
+    }
     boolean token = TokenRoutes.bearerToken(request).isPresent();
     if (!token
         && sealed.isPresent()
@@ -213,7 +227,11 @@ final class Routes {
   private Route byCard(HttpRequest request, Accounting accounting) {
     if (isPublic(request)) {
       return complete(
-          segments(request).contains("challenge") ? inbox.challenge() : revokedServices());
+          switch (segments(request).get(1)) {
+            case "challenge" -> inbox.challenge();
+            case "oidc-keys" -> jobs.issuerKeys();
+            default -> revokedServices();
+          });
     }
     String card = calls.cardHolder(request);
     return handleExceptions(
@@ -285,6 +303,7 @@ final class Routes {
             "keys", () -> pathPrefix(segment(), name -> keyRoutes(request, requester, name))),
         path("challenge", () -> get(() -> complete(inbox.challenge()))),
         path("revoked-services", () -> get(() -> complete(revokedServices()))),
+        path("oidc-keys", () -> get(() -> complete(jobs.issuerKeys()))),
         path("formats", () -> onGet(this::formats)),
         path(
             "locks",

@@ -84,6 +84,7 @@ class ApiDescriptionTest {
     calls.put("submit", () -> api.send("/v1/requests", api.body(request), ""));
     calls.put("listRequests", () -> api.send("/v1/requests", "", ""));
     calls.put("challenge", () -> api.send("/v1/challenge", "", ""));
+    calls.put("oidcKeys", () -> api.send("/v1/oidc-keys", "", ""));
     calls.put("revokedServices", () -> api.send("/v1/revoked-services", "", ""));
     calls.put("inbox", () -> api.call(ADA, "/v1/inbox", ""));
     calls.put("showToAgent", () -> api.call(ADA, entry, ""));

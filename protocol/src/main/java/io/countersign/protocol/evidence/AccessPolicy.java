@@ -1,6 +1,8 @@
 package io.countersign.protocol.evidence;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.evidence.internal.Index;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a ring's configuration that says who may do what: which approvers are people, the
@@ -122,10 +125,26 @@ public record AccessPolicy(
    *
    * @param person the approver who controls this requester, or empty
    * @param keys the only keys for which it may submit requests
+   * @param oidc the CI jobs that act as this requester, whose own keys then count for nothing; or
+   *     null
    */
-  public record Requester(String name, String person, List<String> keys) {
+  public record Requester(
+      String name,
+      String person,
+      List<String> keys,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OidcIdentity oidc) {
     public Requester {
       keys = List.copyOf(keys);
+    }
+
+    /** Creates the rights of a requester that signs with its identity key. */
+    public Requester(String name, String person, List<String> keys) {
+      this(name, person, keys, null);
+    }
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static Requester of(RequesterForm form) {
+      return form.requester();
     }
   }
 

@@ -209,7 +209,8 @@ public final class RingChange {
                 new AccessPolicy.Requester(
                     r.name(),
                     r.person(),
-                    Stream.concat(r.keys().stream(), Stream.of(key)).toList()))
+                    Stream.concat(r.keys().stream(), Stream.of(key)).toList(),
+                    r.oidc()))
         .ifPresent(rights -> policy = policy.with(rights));
   }
 

@@ -72,6 +72,7 @@ final class RingSuccession {
       DelegationRules.check(before, next, approvers);
       ServiceRules.check(before, next);
       SoftwareRules.check(before, next);
+      OidcRules.check(before, next);
       checkUsable(next);
       QuorumRules.check(before, next);
     }
@@ -86,12 +87,13 @@ final class RingSuccession {
     DelegationRules.check(first, approvers);
     ServiceRules.check(first);
     SoftwareRules.check(first);
+    OidcRules.check(first);
     QuorumRules.checkFirst(first);
   }
 
   /** Returns the earliest version whose rules could allow a change. */
   static int versionFor(RingView before, Configuration content) {
-    if (LimitTerms.namesPrincipals(content.policy())) {
+    if (LimitTerms.namesPrincipals(content.policy()) || OidcRules.areUsed(content.policy())) {
       return Math.max(before.formatVersion, Versions.PROOFS);
     }
     return FixedMembershipRules.couldAllow(before, content)

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.HashSet;
@@ -180,6 +181,7 @@ public record SignedApproval(Jws jws, Approval approval) {
    */
   public static SignedApproval verified(
       String text, SignedRequest request, Ring ring, Ring.Party device, Instant now) {
+    JobRequests.requireApprovable(request);
     SignedApproval read = READ.of(text);
     Jws jws = read.jws();
     Approval approval = read.approval();

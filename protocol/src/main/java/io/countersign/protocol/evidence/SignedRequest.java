@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.RequesterRights;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 
@@ -54,6 +55,10 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
    */
   public static SignedRequest verified(String text, Ring ring) {
     SignedRequest read = READ.of(text);
+    if (JobRequests.applies(read, ring)) {
+      JobRequests.verify(read, ring);
+      return read;
+    }
     SigningRequest request = read.request();
     Ring.Party requester =
         ring.party(request.requester())
@@ -75,6 +80,9 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
       throw new EvidenceException(
           "request:revoked", "the requester " + request.requester() + " is revoked");
     }
+    if (JobRequests.isSignedByJob(jws)) {
+      JobRequests.verify(this, ring);
+    }
     if (!RequesterRights.allow(ring.policy(), request)) {
       throw new EvidenceException(
           "request:rights",
@@ -89,7 +97,7 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
   }
 
   private static SignedRequest read(String text) {
-    Jws jws = Jws.parse(text, SigningRequest.TYPE, MAX_CHARS);
+    Jws jws = JobRequests.parse(text);
     SigningRequest request =
         Json.read("request", jws.payload().toByteArray(), SigningRequest.class);
     return new SignedRequest(jws, request, jws.payloadSha256());

@@ -4,10 +4,12 @@ import io.countersign.protocol.evidence.internal.CustodyEffects;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.evidence.internal.Roster;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -158,6 +160,10 @@ final class Widening {
           known.stream()
               .noneMatch(p -> p.name().equals(name) && p.identity().equals(party.identity())),
           "a new identity key or right lets " + name + " submit requests");
+      Optional<OidcIdentity> jobs = JobRequests.identity(before.policy(), name);
+      noteIf(
+          jobs.isPresent() && !jobs.equals(JobRequests.identity(after.policy(), name)),
+          "other OIDC tokens identify " + name);
       String person = person(before, name);
       noteIf(
           !person.isEmpty() && !person.equals(person(after, name)),

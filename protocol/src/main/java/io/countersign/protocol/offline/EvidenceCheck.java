@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.SigningModes;
 import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -180,7 +181,10 @@ public final class EvidenceCheck {
             release.at(),
             made);
     return new EvidenceReport(
-        findings, approvers, mandate.map(one -> cover(one, use.orElseThrow().slot())));
+        findings,
+        approvers,
+        mandate.map(one -> cover(one, use.orElseThrow().slot())),
+        JobRequests.facts(mandate.map(Mandate::parent).orElse(request)));
   }
 
   private static EvidenceReport.Cover cover(Mandate mandate, int slot) {

@@ -3,6 +3,7 @@ package io.countersign.protocol.offline;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.evidence.AgentKind;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,11 +14,23 @@ import java.util.TreeMap;
  *
  * @param approvers by signing device, in the order of {@link Findings.Device#approved}
  * @param cover the batch or grant that they approved, if not the request itself
+ * @param job repository, branch, commit and more of the CI job that asked; empty for other
+ *     requesters
  */
 public record EvidenceReport(
-    Findings findings, Map<String, List<Approver>> approvers, Optional<Cover> cover) {
+    Findings findings,
+    Map<String, List<Approver>> approvers,
+    Optional<Cover> cover,
+    Map<String, String> job) {
   public EvidenceReport {
     approvers = Map.copyOf(approvers);
+    job = Collections.unmodifiableMap(new LinkedHashMap<>(job));
+  }
+
+  /** Creates a report without a CI job. */
+  public EvidenceReport(
+      Findings findings, Map<String, List<Approver>> approvers, Optional<Cover> cover) {
+    this(findings, approvers, cover, Map.of());
   }
 
   /**

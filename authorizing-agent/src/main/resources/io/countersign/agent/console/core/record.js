@@ -6,7 +6,7 @@ import { readJson, readVersioned, shaped } from './json.js';
  * @typedef {object} Policy the lists of the manual's "Configuration records"; empty before version 3
  * @property {{name: string, title: string, agentClass: string, enrolment: string}[]} people
  * @property {{name: string, enrolment: string, rules: any[]}[]} machines
- * @property {{name: string, person: string, keys: string[]}[]} requesters
+ * @property {{name: string, person: string, keys: string[], oidc?: import('./job.js').OidcIdentity}[]} requesters
  * @property {Settings[]} keys
  * @property {any[]} manufacturers
  * @property {{name: string, device: string, quorum: number, keys: string[]}[]} classes

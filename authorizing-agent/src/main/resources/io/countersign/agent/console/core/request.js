@@ -2,6 +2,7 @@
 import { fromBase64, hex, isHex, sha256 } from './bytes.js';
 import { hashOf } from './digest.js';
 import { check } from './errors.js';
+import { verifyJob } from './job.js';
 import { readVersioned } from './json.js';
 import { parseJws, verifyJws } from './jws.js';
 import { ADMIN_KEY } from './ring.js';
@@ -68,7 +69,8 @@ export const isAutomatic = (ring, { key, purpose, name, requester }) =>
  * @param {Ring} ring @param {string} id @param {string} text @returns {Promise<Signed>}
  */
 export async function verifyRequest(ring, id, text) {
-  const jws = parseJws(text, 'request', 8192);
+  const jws = parseJws(text, 'request', 12_288);
+  check(jws.kid === 'oidc' || text.length <= 8192, 'jws', 'not a text of at most 8192 characters');
   /** @type {Request} */
   const request = readVersioned('request', jws.payload, { 1: REQUEST, 2: { ...REQUEST, note: String } });
   requireRemark('request', request.note);
@@ -83,9 +85,11 @@ export async function verifyRequest(ring, id, text) {
   const requester = ring.party(request.requester);
   const registered = requester && (['requester', 'service'].includes(requester.role) || isAutomatic(ring, request));
   check(registered, 'request:requester', `${request.requester} is not a registered requester`);
-  await verifyJws(jws, requester.key, 'request:signature');
+  const oidc = ring.policy.requesters.find(({ name }) => name === request.requester)?.oidc;
+  const job = oidc && (await verifyJob(jws, request, oidc, ring.genesis));
+  if (!oidc) await verifyJws(jws, requester.key, 'request:signature');
   check(hex(await sha256(jws.payload)) === id, 'request:id', 'the coordinator sent another request than was asked for');
-  return { id, text, request };
+  return { id, text, request, ...(job && { job }) };
 }
 
 /** @param {Signed} signed @param {RequestView} view */

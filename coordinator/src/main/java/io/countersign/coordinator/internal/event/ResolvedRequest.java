@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.evidence.internal.SigningModes;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
@@ -379,8 +380,12 @@ public final class ResolvedRequest {
    */
   static SignedRequest reread(String text, Ring ring) {
     if (ring.formatVersion() >= AccessPolicy.RECORD_VERSION) {
-      Jws jws = Jws.parse(text, SigningRequest.TYPE, SignedRequest.MAX_CHARS);
+      Jws jws = JobRequests.parse(text);
       SigningRequest request = SignedRequest.again(text);
+      if (JobRequests.isSignedByJob(jws)) {
+        // The ring keeps no former issuer keys. An open request is verified by whyOver.
+        return new SignedRequest(jws, request, jws.payloadSha256());
+      }
       for (Ring.Party former : ring.history(request.requester())) {
         if (hasFormerKey(jws, request, ring) && former.serial().equals(jws.keyId())) {
           jws.verify(jws.algorithm(), former.serial(), former::verify, "request:signature");
@@ -393,7 +398,7 @@ public final class ResolvedRequest {
 
   private static boolean hasFormerKey(Jws jws, SigningRequest request, Ring ring) {
     return ring.party(request.requester())
-        .filter(party -> !party.serial().equals(jws.keyId()))
+        .filter(party -> !party.serial().equals(jws.keyId()) && !JobRequests.isSignedByJob(jws))
         .isPresent();
   }
 

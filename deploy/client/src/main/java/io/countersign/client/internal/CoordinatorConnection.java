@@ -12,6 +12,7 @@ import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.oidc.JobCall;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -23,8 +24,10 @@ import java.net.http.HttpResponse;
 import java.nio.channels.ClosedChannelException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -48,6 +51,7 @@ public final class CoordinatorConnection {
   private final SSLParameters parameters;
   private final String base;
   private final int maxAnswer;
+  private final Function<HttpRequest, List<String>> jobCall;
   private volatile HttpClient http;
 
   /** Prepares the connection to the named coordinator, whose API listens at {@code host:port}. */
@@ -64,6 +68,7 @@ public final class CoordinatorConnection {
     this.parameters = tls.parameters();
     this.base = "https://" + address;
     this.maxAnswer = MAX_ANSWER;
+    this.jobCall = request -> List.of();
     this.http = http(tls.context());
   }
 
@@ -74,6 +79,17 @@ public final class CoordinatorConnection {
 
   /** Prepares such a connection, on which an answer of over {@code maxAnswer} bytes fails. */
   public CoordinatorConnection(String coordinator, String address, SSLContext tls, int maxAnswer) {
+    this(coordinator, address, tls, maxAnswer, request -> List.of());
+  }
+
+  /** Prepares a CI job's connection, whose function gives each call's {@link JobCall#HEADER}. */
+  public CoordinatorConnection(
+      String coordinator,
+      String address,
+      SSLContext tls,
+      int maxAnswer,
+      Function<HttpRequest, List<String>> jobCall) {
+    this.jobCall = jobCall;
     this.maxAnswer = maxAnswer;
     this.coordinator = coordinator;
     this.requester = null;
@@ -110,7 +126,9 @@ public final class CoordinatorConnection {
   public byte[] send(String target, Duration timeout, UnaryOperator<HttpRequest.Builder> complete)
       throws InterruptedException {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + target));
-    return send(complete.apply(request.timeout(timeout)).build());
+    HttpRequest.Builder whole = complete.apply(request.timeout(timeout));
+    jobCall.apply(whole.build()).forEach(piece -> whole.header(JobCall.HEADER, piece));
+    return send(whole.build());
   }
 
   /** The JSON body that carries a configuration record, in requests and responses. */

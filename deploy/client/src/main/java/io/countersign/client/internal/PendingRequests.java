@@ -9,6 +9,8 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.MandateEnd;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.oidc.JobCredential;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates signing requests and stores the unfinished ones, so that asking again after a crash or a
@@ -46,6 +49,7 @@ public final class PendingRequests {
   private final Ring ring;
   private final String requester;
   private final IdentitySigner identity;
+  private final @Nullable JobCredential job;
   private final Clock clock;
   private final SecureRandom random = new SecureRandom();
 
@@ -94,6 +98,20 @@ public final class PendingRequests {
 
   public PendingRequests(
       Path directory, Ring ring, String requester, IdentitySigner identity, Clock clock) {
+    this(directory, ring, requester, identity, null, clock);
+  }
+
+  /**
+   * @param job the credential of the identity key, if that is a CI job's
+   */
+  PendingRequests(
+      Path directory,
+      Ring ring,
+      String requester,
+      IdentitySigner identity,
+      @Nullable JobCredential job,
+      Clock clock) {
+    this.job = job;
     this.directory = directory;
     this.ring = ring;
     this.requester = requester;
@@ -201,12 +219,15 @@ public final class PendingRequests {
             now,
             now + spec.validity().toSeconds(),
             HexFormat.of().formatHex(nonce));
-    return sign(request.withNote(spec.note()));
+    SigningRequest noted = request.withNote(spec.note());
+    return sign(job == null ? noted : JobRequests.bound(noted, job));
   }
 
   /** Signs a request as this requester, without storing it. */
   SignedRequest sign(SigningRequest request) {
-    return SignedRequest.sign(request, identity.publicKey().serial(), identity::sign);
+    return job != null
+        ? JobRequests.sign(request, job, identity::sign)
+        : SignedRequest.sign(request, identity.publicKey().serial(), identity::sign);
   }
 
   /** Returns this requester's statement that a batch or grant ends now. */

@@ -15,6 +15,7 @@ import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.oidc.JobCredential;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /**
  * A requester's access to a ring: its verified configuration, the coordinators' API, and the
@@ -37,7 +39,7 @@ public final class RingAccess implements AutoCloseable {
   private final String requester;
   private final Ring ring;
   private final RecordFiles records;
-  private final TlsKeys tls;
+  private final BiFunction<String, String, CoordinatorConnection> connect;
   private final IdentitySigner identity;
   private final Coordinators coordinators;
   private final PendingRequests pending;
@@ -58,16 +60,38 @@ public final class RingAccess implements AutoCloseable {
     this.ring = ring;
     this.records = records;
     this.identity = identity;
-    this.tls = tls;
+    connect =
+        (name, address) -> new CoordinatorConnection(name, address, ring, tls, records, clock);
     coordinators = new Coordinators(connections(addresses));
     pending = new PendingRequests(directory.resolve("requests"), ring, requester, identity, clock);
   }
 
+  /**
+   * Creates the access of a CI job, whose identity key is temporary.
+   *
+   * @param connect gives the connection for a coordinator's name and address
+   */
+  public RingAccess(
+      Path directory,
+      String requester,
+      Map<String, String> addresses,
+      Ring ring,
+      BiFunction<String, String, CoordinatorConnection> connect,
+      JobCredential job,
+      IdentitySigner identity) {
+    this.requester = requester;
+    this.ring = ring;
+    this.records = new RecordFiles(directory.resolve("record.jws"));
+    this.identity = identity;
+    this.connect = connect;
+    coordinators = new Coordinators(connections(addresses));
+    pending =
+        new PendingRequests(directory.resolve("requests"), ring, requester, identity, job, clock);
+  }
+
   private List<CoordinatorConnection> connections(Map<String, String> addresses) {
     List<CoordinatorConnection> connections = new ArrayList<>();
-    addresses.forEach(
-        (name, address) ->
-            connections.add(new CoordinatorConnection(name, address, ring, tls, records, clock)));
+    addresses.forEach((name, address) -> connections.add(connect.apply(name, address)));
     return connections;
   }
 

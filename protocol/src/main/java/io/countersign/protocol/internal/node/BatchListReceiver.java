@@ -1,8 +1,8 @@
 package io.countersign.protocol.internal.node;
 
-import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
@@ -42,7 +42,7 @@ public final class BatchListReceiver {
     }
     if (length > SHORT_BYTES
         && length <= Mandate.MAX_BYTES
-        && use.parent().length() <= SignedRequest.MAX_CHARS) {
+        && use.parent().length() <= JobRequests.MAX_CHARS) {
       lists.put(use.parent(), use.content());
       if (lists.size() > KEPT) {
         lists.remove(lists.keySet().iterator().next());

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
@@ -79,7 +80,11 @@ public final class QuorumCheck {
     }
     List<String> needed =
         counting.stream().limit(quorum.need()).map(one -> one.jws().text()).toList();
-    if (needed.stream().mapToInt(String::length).sum() > MAX_LOGGED) {
+    int longer =
+        JobRequests.isSignedByJob(request.jws())
+            ? JobRequests.MAX_CHARS - SignedRequest.MAX_CHARS
+            : 0;
+    if (needed.stream().mapToInt(String::length).sum() > MAX_LOGGED - 2 * longer) {
       throw new RefusalException(
           Code.NOT_AUTHORIZED,
           "approvals",

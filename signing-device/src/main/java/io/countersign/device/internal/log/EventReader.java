@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.internal.x509.RevokedEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
@@ -134,7 +135,7 @@ public final class EventReader {
   }
 
   private static SignedRequest parsed(String text) {
-    Jws jws = Jws.parse(text, SigningRequest.TYPE, SignedRequest.MAX_CHARS);
+    Jws jws = JobRequests.parse(text);
     SigningRequest parsed = Json.read("request", jws.payload().toByteArray(), SigningRequest.class);
     return new SignedRequest(jws, parsed, jws.payloadSha256());
   }

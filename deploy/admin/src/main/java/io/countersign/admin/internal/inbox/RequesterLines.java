@@ -3,8 +3,10 @@ package io.countersign.admin.internal.inbox;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The lines on where a verified request comes from, and why. */
 final class RequesterLines {
@@ -15,6 +17,10 @@ final class RequesterLines {
     List<String> lines = new ArrayList<>();
     if (!request.note().isEmpty()) {
       lines.add("note      " + request.requester() + " says: " + SafeText.quoted(request.note()));
+    }
+    Map<String, String> job = JobRequests.facts(signed);
+    if (!job.isEmpty()) {
+      lines.add("CI job    " + SafeText.line(JobRequests.line(job)));
     }
     return lines;
   }

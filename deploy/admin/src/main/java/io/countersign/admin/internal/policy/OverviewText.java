@@ -2,6 +2,7 @@ package io.countersign.admin.internal.policy;
 
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import java.time.Instant;
@@ -21,6 +22,16 @@ public final class OverviewText {
           "requester %s%s: keys %s"
               .formatted(
                   row.name(), part(", controlled by ", row.person()), Names.listed(row.keys())));
+      OidcIdentity oidc = row.oidc();
+      if (oidc != null) {
+        lines.add(
+            "  OIDC issuer "
+                + oidc.issuer()
+                + ", pinned keys "
+                + String.join(", ", oidc.keys().keySet()));
+        oidc.claims()
+            .forEach((claim, value) -> lines.add("  required claim " + claim + "=" + value));
+      }
     }
     all.keys().forEach(row -> lines.addAll(lines(row)));
     for (AccessPolicy.LocalClass row : all.classes()) {

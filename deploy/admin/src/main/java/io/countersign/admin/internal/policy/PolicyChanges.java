@@ -68,7 +68,9 @@ public final class PolicyChanges {
     return RingChange.of(ring)
         .policy(
             policy ->
-                policy.with(new AccessPolicy.Requester(name, linked, same ? old.keys() : wanted)));
+                policy.with(
+                    new AccessPolicy.Requester(
+                        name, linked, same ? old.keys() : wanted, old.oidc())));
   }
 
   /** Sets a key's quorum at some of its devices, or at all if none is named. */

@@ -1,7 +1,5 @@
 package io.countersign.admin.internal.session;
 
-import io.countersign.admin.AdminException;
-import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.PendingRequests;
@@ -16,8 +14,8 @@ import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.internal.policy.SigningRule;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -28,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A requester's open keys and connection to the coordinator. {@link #close()} erases the identity
  * key.
  */
-public final class Session implements AutoCloseable {
+public final class Session implements SigningSession {
   private final ClientConfig config;
   private final NodeKeys keys;
   private final ApiClient api;
@@ -67,6 +65,7 @@ public final class Session implements AutoCloseable {
     return config;
   }
 
+  @Override
   public Listener listener() {
     return listener;
   }
@@ -75,6 +74,7 @@ public final class Session implements AutoCloseable {
     return api;
   }
 
+  @Override
   public Ring ring() {
     return keys.ring();
   }
@@ -104,6 +104,7 @@ public final class Session implements AutoCloseable {
   }
 
   /** Returns the client library's view of this session. Closing the session closes it. */
+  @Override
   public RingAccess access() {
     if (access == null) {
       Map<String, String> addresses = new LinkedHashMap<>();
@@ -136,11 +137,6 @@ public final class Session implements AutoCloseable {
         .follow(Answer.of(Json.write(accepted)), wait, requestProgress());
   }
 
-  /** Returns a new reporter of one request's progress to the listener. */
-  public RequestProgress requestProgress() {
-    return new RequestProgress(listener::progress);
-  }
-
   public PendingRequests requests() {
     return new PendingRequests(
         config.folder().resolve("requests"),
@@ -150,33 +146,14 @@ public final class Session implements AutoCloseable {
         clock);
   }
 
-  /**
-   * Returns the ring's key with that name.
-   *
-   * @throws AdminException if there is none
-   */
-  public Ring.KeySet key(String name) {
-    return ring()
-        .key(name)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL,
-                    "ring "
-                        + ring().name()
-                        + " has no key '"
-                        + name
-                        + "'; it has "
-                        + ring().keys().stream().map(Ring.KeySet::name).toList()));
+  @Override
+  public Path folder() {
+    return config.folder();
   }
 
-  /** As {@link #key}, for a key that is to sign. */
-  public Ring.KeySet signingKey(String name) {
-    Ring.KeySet key = key(name);
-    if (key.record().unwraps()) {
-      throw new AdminException(Reason.REFUSED, SigningRule.neverSigns(name));
-    }
-    return key;
+  @Override
+  public byte[] evidence(String id) throws InterruptedException {
+    return api.evidence(id);
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.SignatureOutput;
-import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.formats.FormatSigning;
@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** A signature in a standard format. */
 public final class FormatJob implements FileJob {
-  private final Session session;
+  private final SigningSession session;
   private final String name;
   private final FormatSigning signing;
   private final SignatureOutput target;
@@ -23,7 +23,11 @@ public final class FormatJob implements FileJob {
    * @param first true for the first file of a command, which tries the time-stamp authority for all
    */
   public FormatJob(
-      Session session, String name, FormatSigning signing, SignatureOutput target, boolean first) {
+      SigningSession session,
+      String name,
+      FormatSigning signing,
+      SignatureOutput target,
+      boolean first) {
     this.session = session;
     this.name = name;
     this.signing = signing;

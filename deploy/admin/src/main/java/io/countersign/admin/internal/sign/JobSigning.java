@@ -2,7 +2,7 @@ package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.ClientException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.internal.PendingFile;
@@ -31,7 +31,7 @@ import java.util.Optional;
  */
 public final class JobSigning {
   private final RingAccess access;
-  private final Session session;
+  private final SigningSession session;
   private final SigningOptions signing;
   private final Duration wait;
   private final Path requesterFolder;
@@ -48,12 +48,12 @@ public final class JobSigning {
     void attach(Prepared prepared, Reply signed) throws IOException, InterruptedException;
   }
 
-  public JobSigning(Session session, SigningOptions signing, Duration wait) {
+  public JobSigning(SigningSession session, SigningOptions signing, Duration wait) {
     this.access = session.access();
     this.session = session;
     this.signing = signing;
     this.wait = wait;
-    this.requesterFolder = session.config().folder();
+    this.requesterFolder = session.folder();
   }
 
   /** Returns the pending file of an output. A pipe or standard output has none. */

@@ -3,7 +3,7 @@ package io.countersign.admin.internal.sign;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.SignatureOutput;
-import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
@@ -17,7 +17,7 @@ import java.util.Map;
 
 /** A raw RSA signature in a batch or under a grant. */
 public record RawJob(
-    Session session, String key, String name, ToBeSigned document, SignatureOutput target)
+    SigningSession session, String key, String name, ToBeSigned document, SignatureOutput target)
     implements FileJob {
 
   /**

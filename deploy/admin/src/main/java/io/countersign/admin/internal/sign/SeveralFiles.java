@@ -3,7 +3,7 @@ package io.countersign.admin.internal.sign;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.Outcome;
@@ -29,7 +29,7 @@ import java.util.Optional;
 /** The signing of several files, as one batch or each under a grant. */
 public final class SeveralFiles {
 
-  private final Session session;
+  private final SigningSession session;
   private final String key;
   private final List<FileJob> jobs;
   private final SigningOptions options;
@@ -76,7 +76,11 @@ public final class SeveralFiles {
   }
 
   public SeveralFiles(
-      Session session, String key, List<FileJob> jobs, SigningOptions options, Duration wait) {
+      SigningSession session,
+      String key,
+      List<FileJob> jobs,
+      SigningOptions options,
+      Duration wait) {
     this.session = session;
     this.key = key;
     this.jobs = jobs;

@@ -4,7 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.SignatureOutput;
-import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Reply;
 import io.countersign.protocol.evidence.Ring;
@@ -30,9 +30,10 @@ record VerifiedEvidence(Octets file, Findings findings) {
    * @param signature as the coordinator released it
    * @throws AdminException if it does not show that this signature was made for this request
    */
-  static VerifiedEvidence fetch(Session session, String id, Subject document, Octets signature)
+  static VerifiedEvidence fetch(
+      SigningSession session, String id, Subject document, Octets signature)
       throws InterruptedException {
-    byte[] bytes = session.api().evidence(id);
+    byte[] bytes = session.evidence(id);
     Findings found =
         EvidenceFiles.checked(
             () ->
@@ -53,7 +54,7 @@ record VerifiedEvidence(Octets file, Findings findings) {
   }
 
   /** Fetches, checks and writes the evidence, if the target asks for it. */
-  static void save(Session session, ToBeSigned bytes, Reply signed, SignatureOutput target)
+  static void save(SigningSession session, ToBeSigned bytes, Reply signed, SignatureOutput target)
       throws InterruptedException {
     if (target.evidence().isPresent()) {
       Subject subject = new Subject(bytes.size(), algorithm -> bytes.digest());

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Services;
@@ -246,6 +247,15 @@ final class Entries {
     entry("party", requester.name())
         .put("right to request", keys(requester.keys()))
         .put("linked person", requester.person());
+    OidcIdentity oidc = requester.oidc();
+    if (oidc != null) {
+      Fields fields = entry("party", requester.name()).put("OIDC issuer", quoted(oidc.issuer()));
+      oidc.claims()
+          .forEach((name, value) -> fields.put("required claim " + quoted(name), quoted(value)));
+      oidc.keys()
+          .forEach(
+              (id, modulus) -> fields.put("issuer key " + quoted(id), Fingerprints.of(modulus)));
+    }
   }
 
   private void person(AccessPolicy.Person person, AccessPolicy policy) {

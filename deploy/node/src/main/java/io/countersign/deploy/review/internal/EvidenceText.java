@@ -2,6 +2,7 @@ package io.countersign.deploy.review.internal;
 
 import io.countersign.protocol.evidence.internal.Remarks;
 import io.countersign.protocol.evidence.internal.RequestKind;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
@@ -22,6 +23,9 @@ public final class EvidenceText {
     lines.add(
         "asked for by %s, as '%s': request %s"
             .formatted(found.request().requester(), found.request().name(), found.requestId()));
+    if (!report.job().isEmpty()) {
+      lines.add("CI job: " + JobRequests.line(report.job()));
+    }
     String requester = found.request().requester();
     note(requester, found.request().note()).ifPresent(lines::add);
     report.cover().map(EvidenceText::line).ifPresent(lines::add);

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param genesis SHA-256 of configuration record 0, in hex
  * @param request id of the request, in hex
  * @param note the requester's note; absent if none
+ * @param job the CI job that asked; absent if none
  * @param released release time of the signature in epoch seconds, by the clock of {@code
  *     coordinator}
  * @param under the batch or grant that was approved in place of the request; absent if none
@@ -27,6 +28,7 @@ public record EvidenceView(
     String requester,
     String name,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String note,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> job,
     String key,
     String algorithm,
     String mode,
@@ -82,6 +84,7 @@ public record EvidenceView(
         found.request().requester(),
         found.request().name(),
         found.request().note(),
+        report.job(),
         found.request().key(),
         found.request().alg(),
         found.mode(),

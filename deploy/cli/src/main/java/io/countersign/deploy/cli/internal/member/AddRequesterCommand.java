@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.member.OidcRequester;
 import io.countersign.admin.internal.member.RequesterAddition;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -9,6 +10,7 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,7 +36,9 @@ public final class AddRequesterCommand implements Callable<Integer> {
 
   @Mixin private HandoverOptions handover = new HandoverOptions();
 
-  @Parameters(paramLabel = "FILE", description = "The join request, or with --local the name.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The join request, or with --local or --oidc-issuer the name.")
   private String file = "";
 
   @Option(
@@ -57,8 +61,38 @@ public final class AddRequesterCommand implements Callable<Integer> {
       description = "With --local: the requester's own home directory, for its --home.")
   private @Nullable Path into;
 
+  @Option(
+      names = "--oidc-issuer",
+      paramLabel = "URL",
+      description =
+          "Let CI jobs ask with this issuer's tokens. Repeat the command to pin its current keys.")
+  private String issuer = "";
+
+  @Option(
+      names = "--oidc-claim",
+      paramLabel = "NAME=VALUE",
+      description = "A claim that each token must have; a final * stands for any rest. Repeatable.")
+  private List<String> claims = List.of();
+
+  @Option(
+      names = "--oidc-keys",
+      paramLabel = "FILE",
+      description = "The issuer's keys as a JWK Set (default: fetched from the issuer).")
+  private Optional<Path> issuerKeys = Optional.empty();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (!issuer.isEmpty() || !claims.isEmpty() || issuerKeys.isPresent()) {
+      if (issuer.isEmpty() || handover.isLocal() || into != null) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            "an OIDC requester needs --oidc-issuer, and takes neither --local nor --into");
+      }
+      try (RingUpdater updater = change.open(options)) {
+        return options.report(
+            new OidcRequester(file, issuer, issuerKeys, claims, person, keys).apply(updater));
+      }
+    }
     if (handover.isLocal() == (into == null)) {
       throw new CommandFailure(
           ExitCode.LOCAL,

@@ -5,6 +5,7 @@ import io.countersign.admin.internal.file.InputFile;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.sign.FileJob;
 import io.countersign.admin.internal.sign.FormatJob;
 import io.countersign.admin.internal.sign.JobSigning;
@@ -39,6 +40,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -76,6 +78,7 @@ public final class SignCommand implements PlainCommand {
   @Mixin private FormatArguments formats = new FormatArguments();
 
   @Mixin private RequestOptions request = new RequestOptions();
+  @Mixin private OidcOptions oidc = new OidcOptions();
 
   @Parameters(
       arity = "0..*",
@@ -132,24 +135,32 @@ public final class SignCommand implements PlainCommand {
     SigningOptions signing = request.signing();
     evidence.check(signing.mode(), !output.isEmpty());
     Optional<FileFormat> format = formats.format(algorithm);
-    if (format.isEmpty() && files.size() < 2 && signing.grant().isEmpty()) {
+    if (format.isEmpty() && files.size() < 2 && signing.grant().isEmpty() && !oidc.isGiven()) {
       return signRaw(source, byDigest, algorithm, signing);
     }
     if (evidence.later()) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "--combine later is for one raw signature, without --as or --grant");
+          ExitCode.LOCAL,
+          "--combine later is for one raw signature, without --as, --grant or --connection");
     }
     if (format.isPresent() && byDigest.isPresent()) {
       throw new CommandFailure(ExitCode.LOCAL, "--as needs the file itself, not --digest");
     }
     List<DocumentSource> sources =
         files.size() < 2 ? List.of(source) : files.stream().map(DocumentSource::new).toList();
-    List<Path> inputs = CommandInputs.of(options, formats.inputs().toArray(Path[]::new));
+    List<Path> inputs =
+        CommandInputs.of(
+            options, Stream.concat(formats.inputs().stream(), oidc.inputs()).toArray(Path[]::new));
     List<SignatureOutput> targets =
         new SignatureTargets(output, evidence.wanted(), force).of(sources, format, inputs);
     targets.forEach(target -> target.signature().apartFromJson(options.json()));
-    try (Session session = Session.current(options.existing(), Console::say)) {
-      ExpiryNotice.print(session, options.existing());
+    try (SigningSession session =
+        oidc.isGiven()
+            ? oidc.open(key, signing)
+            : Session.current(options.existing(), Console::say)) {
+      if (session instanceof Session own) {
+        ExpiryNotice.print(own, options.existing());
+      }
       Ring.KeySet keySet = session.signingKey(key);
       if (sources.size() > 1) {
         List<FileJob> jobs = new ArrayList<>();
@@ -175,7 +186,7 @@ public final class SignCommand implements PlainCommand {
   }
 
   private FileJob formatJob(
-      Session session,
+      SigningSession session,
       FileFormat format,
       DocumentSource source,
       Path file,
@@ -187,7 +198,7 @@ public final class SignCommand implements PlainCommand {
   }
 
   private FileJob rawJob(
-      Session session,
+      SigningSession session,
       Ring.KeySet keySet,
       DocumentSource source,
       SignatureAlgorithm algorithm,
@@ -206,7 +217,8 @@ public final class SignCommand implements PlainCommand {
     return digest.isUnnamed() ? "digest" : source.name();
   }
 
-  private int signOne(Session session, FileJob job) throws IOException, InterruptedException {
+  private int signOne(SigningSession session, FileJob job)
+      throws IOException, InterruptedException {
     job.requireWritable(JobSigning.isPending(job.target().signature()));
     Reply reply =
         new JobSigning(session, request.signing(), request.waitTime())

@@ -1,0 +1,151 @@
+package io.countersign.coordinator.http;
+
+import static akka.http.javadsl.server.Directives.concat;
+import static akka.http.javadsl.server.Directives.onSuccess;
+import static akka.http.javadsl.server.Directives.path;
+import static akka.http.javadsl.server.Directives.pathPrefix;
+import static akka.http.javadsl.server.PathMatchers.segment;
+
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.server.Route;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.oidc.JobCall;
+import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * The API for a CI job, which signs each call and has no certificate. While its token is valid, it
+ * may read the records and submit. After that, it can only finish the requests of its own run.
+ */
+record JobRoutes(
+    HttpSetup setup, Asker asker, BodyReader bodies, RequestRoutes requests, RecordRoutes records) {
+  static boolean isByJob(HttpRequest request) {
+    return request.getHeader(JobCall.HEADER).isPresent();
+  }
+
+  /** Lists the pinned keys of all issuers, one of which a job needs to sign its first call. */
+  HttpResponse issuerKeys() {
+    return Routes.ok(
+        Map.of(
+            "moduli",
+            setup.ring().policy().requesters().stream()
+                .flatMap(one -> Stream.ofNullable(one.oidc()))
+                .flatMap(identity -> identity.keys().values().stream())
+                .distinct()
+                .toList()));
+  }
+
+  /**
+   * @throws Problem {@code refused}
+   */
+  JobCall.Caller caller(HttpRequest request) {
+    StringBuilder text = new StringBuilder();
+    for (HttpHeader header : request.getHeaders()) {
+      if (header.name().equalsIgnoreCase(JobCall.HEADER)) {
+        text.append(header.value());
+      }
+    }
+    String target =
+        request.getUri().path()
+            + request.getUri().rawQueryString().map(query -> "?" + query).orElse("");
+    try {
+      return JobCall.verify(
+          text.toString(),
+          setup.ring(),
+          setup.coordinator(),
+          request.method().value(),
+          target,
+          setup.clock().instant());
+    } catch (EvidenceException e) {
+      throw Problem.refused(e, Optional.empty()).unauthenticated(JobCall.HEADER);
+    }
+  }
+
+  Route routes(HttpRequest request, JobCall.Caller job) {
+    return concat(
+        path(
+            segment("records").slash(segment()),
+            sequence ->
+                Routes.onGet(
+                    () -> {
+                      requireValidToken(job);
+                      return records.showToCard(sequence);
+                    })),
+        path("requests", () -> Routes.onPost(() -> submitOne(request, job))),
+        path(
+            segment("requests").slash("range"),
+            () -> Routes.onPost(() -> submitRange(request, job))),
+        pathPrefix(
+            segment("requests").slash(segment()),
+            id ->
+                onSuccess(
+                    own(Octets.ofHex(Routes.requireId(id)), job),
+                    found -> requests.oneRequest(request, id, job.requester()))));
+  }
+
+  private CompletionStage<HttpResponse> submitOne(HttpRequest request, JobCall.Caller job) {
+    Duration wait = Routes.waitOf(request, setup);
+    return bodies
+        .read(request, SubmitBody.class)
+        .thenCompose(body -> submit(body, job, wait))
+        .thenApply(RequestRoutes.Submitted::response);
+  }
+
+  private CompletionStage<HttpResponse> submitRange(HttpRequest request, JobCall.Caller job) {
+    Duration wait = Routes.waitOf(request, setup);
+    return bodies
+        .read(request, RangeBody.class)
+        .thenCompose(
+            range ->
+                range.submit(
+                    entry -> submit(entry, job, wait).thenApply(RequestRoutes.Submitted::view),
+                    problem ->
+                        problem.refusal(job.requester()).ifPresent(asker.coordinator()::tell)))
+        .thenApply(Routes::ok);
+  }
+
+  private CompletionStage<RequestRoutes.Submitted> submit(
+      SubmitBody body, JobCall.Caller job, Duration wait) {
+    SignedRequest signed = requests.admitted(body, job.requester());
+    if (!job.owns(signed)) {
+      throw Problem.notYourRequest("the request is of another pipeline run", signed.id());
+    }
+    if (body.mandate().isPresent()) {
+      return own(body.mandate().get(), job)
+          .thenCompose(batch -> requests.submitIfAdmitted(signed, body, wait));
+    }
+    requireValidToken(job);
+    try {
+      JobRequests.requireApprovable(signed);
+    } catch (EvidenceException e) {
+      throw Problem.refused(e, Optional.of(signed.id()));
+    }
+    return requests.submitIfAdmitted(signed, body, wait);
+  }
+
+  private CompletionStage<SignedRequest> own(Octets id, JobCall.Caller job) {
+    return requests
+        .found(id, job.requester(), Duration.ZERO)
+        .thenApply(
+            found ->
+                Optional.of(found.request())
+                    .filter(job::owns)
+                    .orElseThrow(() -> Problem.notFound("no request " + id + " of yours")));
+  }
+
+  private void requireValidToken(JobCall.Caller job) {
+    try {
+      job.claims().requireValidAt(setup.clock().instant().getEpochSecond());
+    } catch (EvidenceException e) {
+      throw Problem.refused(e, Optional.empty());
+    }
+  }
+}

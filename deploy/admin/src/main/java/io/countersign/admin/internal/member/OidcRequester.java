@@ -1,0 +1,127 @@
+package io.countersign.admin.internal.member;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.party.PartyChanges;
+import io.countersign.client.internal.OidcIssuer;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.OidcIdentity;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.internal.oidc.JobCredential;
+import io.countersign.protocol.internal.oidc.JobRequests;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The addition of a requester whose CI jobs have OIDC tokens. Repeating it pins the issuer's
+ * current keys, and keeps the claims, person and keys that are left empty.
+ *
+ * @param claims each as {@code NAME=VALUE}
+ * @param keyFile the issuer's JWK Set; absent to fetch it
+ */
+public record OidcRequester(
+    String name,
+    String issuer,
+    Optional<Path> keyFile,
+    List<String> claims,
+    String person,
+    List<String> keys) {
+  /** Issuers that anyone can use, where a branch's name alone identifies nobody. */
+  private static final Set<String> SHARED =
+      Set.of("https://token.actions.githubusercontent.com", "https://gitlab.com");
+
+  private static final Set<String> OWNERS =
+      Set.of(
+          "sub",
+          "repository",
+          "repository_id",
+          "repository_owner",
+          "repository_owner_id",
+          "workflow_ref",
+          "project_id",
+          "project_path",
+          "namespace_id",
+          "namespace_path");
+
+  public ChangeResult apply(RingUpdater updater) throws IOException, InterruptedException {
+    require(
+        Name.isValid(name),
+        "with --oidc-issuer, give the requester's name: 1 to 32 of a-z, 0-9 and '-'");
+    require(OidcIssuer.isSecure(issuer), "--oidc-issuer must be an https:// URL");
+    Map<String, String> required = required(updater.ring());
+    OidcIdentity identity = new OidcIdentity(issuer, issuerKeys(), required);
+    return updater.apply(
+        ring -> change(ring, identity),
+        "requester %s accepts tokens with the audience %s"
+            .formatted(name, JobCredential.audience(updater.ring().genesis())));
+  }
+
+  private Map<String, String> issuerKeys() throws IOException, InterruptedException {
+    try {
+      return keyFile.isPresent() ? OidcIssuer.keys(keyFile.get()) : OidcIssuer.keys(issuer);
+    } catch (EvidenceException e) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "cannot use the keys of "
+              + keyFile.map(Path::toString).orElse(issuer)
+              + ": "
+              + e.getMessage());
+    }
+  }
+
+  private Map<String, String> required(Ring ring) {
+    Map<String, String> required = new TreeMap<>();
+    for (String claim : claims) {
+      String[] parts = claim.split("=", 2);
+      require(
+          parts.length == 2 && required.put(parts[0], parts[1]) == null,
+          "--oidc-claim takes NAME=VALUE, and each name once; got '" + Name.printable(claim) + "'");
+    }
+    if (required.isEmpty()) {
+      JobRequests.identity(ring.policy(), name)
+          .filter(old -> old.issuer().equals(issuer))
+          .ifPresent(old -> required.putAll(old.claims()));
+    }
+    require(
+        !required.isEmpty()
+            && !(SHARED.contains(issuer) && Collections.disjoint(OWNERS, required.keySet())),
+        "any project of this issuer could ask: name yours with --oidc-claim repository_id=ID (GitHub) or project_id=ID (GitLab)");
+    return required;
+  }
+
+  private RingChange change(Ring ring, OidcIdentity identity) {
+    RingChange change = RingChange.of(ring);
+    if (ring.revokes(name) || JobRequests.identity(ring.policy(), name).isEmpty()) {
+      PartyChanges.requireUnused(ring, name);
+      require(!keys.isEmpty(), "name the keys that its jobs may use with --key");
+      change.put(KeylessParty.of(ring, name));
+    }
+    AccessPolicy.Requester old =
+        ring.policy().requester(name).orElse(new AccessPolicy.Requester(name, "", List.of()));
+    return change.policy(
+        policy ->
+            policy.with(
+                new AccessPolicy.Requester(
+                    name,
+                    person.isEmpty() ? old.person() : person,
+                    keys.isEmpty() ? old.keys() : keys.stream().distinct().sorted().toList(),
+                    identity)));
+  }
+
+  private static void require(boolean holds, String sentence) {
+    if (!holds) {
+      throw new AdminException(Reason.LOCAL, sentence);
+    }
+  }
+}

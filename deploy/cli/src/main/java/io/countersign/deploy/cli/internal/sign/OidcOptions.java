@@ -1,0 +1,48 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.admin.internal.session.OidcSession;
+import io.countersign.admin.internal.session.SigningSession;
+import io.countersign.client.SigningOptions;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The options with which a CI job signs under its own identity. */
+final class OidcOptions {
+  @Option(
+      names = "--connection",
+      paramLabel = "FILE",
+      description = "Ask as a CI job, with this connection file and the job's OIDC token.")
+  private Optional<Path> connection = Optional.empty();
+
+  @Option(
+      names = "--oidc-token-file",
+      paramLabel = "FILE",
+      description = "With --connection: the job's token (default: fetched from GitHub Actions).")
+  private Optional<Path> token = Optional.empty();
+
+  boolean isGiven() {
+    return connection.isPresent() || token.isPresent();
+  }
+
+  Stream<Path> inputs() {
+    return Stream.concat(connection.stream(), token.stream());
+  }
+
+  SigningSession open(String key, SigningOptions signing) throws IOException, InterruptedException {
+    if (connection.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--oidc-token-file needs --connection FILE, from 'countersign member connection'");
+    }
+    if (signing.grant().isPresent()) {
+      throw new CommandFailure(ExitCode.LOCAL, "a CI job has no grants: leave out --grant");
+    }
+    return OidcSession.open(connection.get(), token, System.getenv(), key, Console::say);
+  }
+}

@@ -1,0 +1,64 @@
+package io.countersign.protocol.internal.oidc;
+
+import static io.countersign.protocol.internal.oidc.TokenClaims.require;
+
+import io.countersign.protocol.evidence.OidcIdentity;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+
+/** An OpenID Connect ID token, signed with RS256. Secrets: the signature. */
+public final class IdToken {
+  public static final int MAX_CHARS = 8 * 1024;
+
+  final BigInteger signature;
+  private final TokenClaims claims;
+
+  private IdToken(TokenClaims claims, BigInteger signature) {
+    this.claims = claims;
+    this.signature = signature;
+  }
+
+  /**
+   * Parses a token without verifying it.
+   *
+   * @throws EvidenceException {@code oidc:token}
+   */
+  public static IdToken parse(String text) {
+    String[] parts = text.split("\\.", -1);
+    require(
+        text.length() <= MAX_CHARS
+            && parts.length == 3
+            && Arrays.stream(parts)
+                .allMatch(part -> part.matches("[\\w-]+") && part.length() % 4 != 1),
+        TokenClaims.MALFORMED,
+        "this is not an ID token: expected three parts in base64url, joined by dots, of at most 8 KiB");
+    Base64.Decoder base64 = Base64.getUrlDecoder();
+    return new IdToken(
+        new TokenClaims(base64.decode(parts[0]), base64.decode(parts[1])),
+        new BigInteger(1, base64.decode(parts[2])));
+  }
+
+  /** Returns the claims, unverified. */
+  public TokenClaims claims() {
+    return claims;
+  }
+
+  /**
+   * Verifies issuer, signature, audience, required claims and time.
+   *
+   * @throws EvidenceException with a check that starts with {@code oidc:}
+   */
+  public void verify(OidcIdentity identity, String audience, Instant now) {
+    require(
+        isSignedBy(claims.keyIn(identity)), "oidc:signature", "the issuer did not sign this token");
+    claims.requireFor(identity, audience);
+    claims.requireValidAt(now.getEpochSecond());
+  }
+
+  boolean isSignedBy(BigInteger modulus) {
+    return signature.compareTo(modulus) < 0
+        && signature.modPow(IssuerKeys.EXPONENT, modulus).equals(claims.encoded(modulus));
+  }
+}

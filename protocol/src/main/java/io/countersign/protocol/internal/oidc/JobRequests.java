@@ -1,0 +1,170 @@
+package io.countersign.protocol.internal.oidc;
+
+import static io.countersign.protocol.internal.oidc.TokenClaims.require;
+
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.OidcIdentity;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
+import io.countersign.protocol.internal.unwrap.UnwrapDocument;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The signing requests of CI jobs. A request is <i>bound</i> if its nonce is derived from its
+ * {@link JobCredential}, so that its id, and thus each approval, covers the job's claims. Only the
+ * entries of a batch, which nobody approves singly, are not.
+ */
+public final class JobRequests {
+  /** The longest request, with room for the proof under an issuer's key of 4096 bits. */
+  public static final int MAX_CHARS = 12 * 1024;
+
+  /** How long a request may outlive its token. */
+  static final Duration LONGEST_WAIT = Duration.ofDays(30);
+
+  private static final int NONCE_DIGITS = 32;
+  private static final String START =
+      Jws.unsigned("ES256", SigningRequest.TYPE, JobCredential.KEY_ID, new byte[0]).input();
+
+  private JobRequests() {}
+
+  public static Optional<OidcIdentity> identity(AccessPolicy policy, String requester) {
+    return policy.requester(requester).map(AccessPolicy.Requester::oidc);
+  }
+
+  public static boolean isSignedByJob(Jws jws) {
+    return jws.keyId().equals(JobCredential.KEY_ID);
+  }
+
+  /** Parses the JWS of any request. Only a job's may exceed {@link SignedRequest#MAX_CHARS}. */
+  public static Jws parse(String text) {
+    return Jws.parse(
+        text, SigningRequest.TYPE, text.startsWith(START) ? MAX_CHARS : SignedRequest.MAX_CHARS);
+  }
+
+  /** Returns true if only {@link #verify} can accept this request. */
+  public static boolean applies(SignedRequest signed, Ring ring) {
+    return isSignedByJob(signed.jws())
+        || identity(ring.policy(), signed.request().requester()).isPresent();
+  }
+
+  /** Returns the request with the nonce that binds it to a credential. */
+  public static SigningRequest bound(SigningRequest request, JobCredential job) {
+    byte[] blank = Json.write(withNonce(request, "0".repeat(NONCE_DIGITS)));
+    return withNonce(
+        request, Octets.of(job.after(blank)).sha256().hex().substring(0, NONCE_DIGITS));
+  }
+
+  private static SigningRequest withNonce(SigningRequest r, String nonce) {
+    return new SigningRequest(
+        r.v(),
+        r.key(),
+        r.purpose(),
+        r.alg(),
+        r.mode(),
+        r.digest(),
+        r.size(),
+        r.name(),
+        r.form(),
+        r.requester(),
+        r.notBefore(),
+        r.notAfter(),
+        nonce,
+        r.note());
+  }
+
+  public static SignedRequest sign(SigningRequest request, JobCredential job, Jws.Signer key) {
+    Jws jws = job.sign(SigningRequest.TYPE, request, key);
+    return new SignedRequest(jws, request, jws.payloadSha256());
+  }
+
+  /**
+   * Verifies a request against its requester's OIDC identity. The token is judged at the request's
+   * start, because approvals may take days.
+   *
+   * @throws EvidenceException with a check that starts with {@code oidc:}
+   */
+  public static void verify(SignedRequest signed, Ring ring) {
+    SigningRequest request = signed.request();
+    Optional<OidcIdentity> identity = identity(ring.policy(), request.requester());
+    require(
+        identity.isPresent(), "oidc:requester", request.requester() + " is not an OIDC requester");
+    require(
+        isSignedByJob(signed.jws()),
+        "oidc:requester",
+        request.requester() + " asks only with an OIDC token");
+    JobCredential job = JobCredential.signerOf(signed.jws());
+    job.verify(identity.orElseThrow(), ring.genesis());
+    long expires = job.claims().expires();
+    if (isBound(signed, job)) {
+      job.claims().requireValidAt(request.notBefore());
+    }
+    // An entry starts with its batch, which may be before the job that collects it.
+    require(
+        request.notBefore() < expires,
+        "oidc:expired",
+        "the token expired before the request began");
+    require(
+        request.notAfter() <= expires + LONGEST_WAIT.toSeconds(),
+        "oidc:validity",
+        "a job's request is valid for at most 30 days: shorten --valid-for");
+    require(
+        !Set.of(Purposes.ADMIN, Grant.PURPOSE).contains(request.purpose())
+            && !request.key().equals(RingRecord.SWA)
+            && !UnlockDocument.isRequested(request)
+            && !UnwrapDocument.isRequested(request),
+        "oidc:purpose",
+        "a job asks only for signatures and batches");
+  }
+
+  /**
+   * @throws EvidenceException {@code oidc:binding} for a job's request that is not bound
+   */
+  public static void requireApprovable(SignedRequest signed) {
+    require(
+        !isSignedByJob(signed.jws()) || isBound(signed, JobCredential.signerOf(signed.jws())),
+        "oidc:binding",
+        "the request was not made by the job that signed it");
+  }
+
+  private static boolean isBound(SignedRequest signed, JobCredential job) {
+    String nonce = signed.request().nonce();
+    String blank =
+        new String(signed.jws().payload().toByteArray(), StandardCharsets.UTF_8)
+            .replace(nonce, "0".repeat(NONCE_DIGITS));
+    return Octets.of(job.after(blank.getBytes(StandardCharsets.UTF_8)))
+        .sha256()
+        .hex()
+        .startsWith(nonce);
+  }
+
+  /**
+   * Returns repository, branch, commit and more of a verified, bound request; otherwise nothing.
+   */
+  public static Map<String, String> facts(SignedRequest signed) {
+    if (!isSignedByJob(signed.jws())) {
+      return Map.of();
+    }
+    JobCredential job = JobCredential.signerOf(signed.jws());
+    return isBound(signed, job) ? job.claims().facts() : Map.of();
+  }
+
+  /** Returns {@link #facts} as one line. */
+  public static String line(Map<String, String> facts) {
+    return facts.entrySet().stream()
+        .map(fact -> fact.getKey() + " " + fact.getValue())
+        .collect(Collectors.joining(", "));
+  }
+}

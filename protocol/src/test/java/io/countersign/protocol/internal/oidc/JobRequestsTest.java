@@ -1,0 +1,157 @@
+package io.countersign.protocol.internal.oidc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingState;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.testing.MockIssuer;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Tests which tokens devices, approvers and evidence accept in a request. */
+class JobRequestsTest {
+  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final MockIssuer ISSUER = new MockIssuer();
+  private static final byte[] DOCUMENT = {1, 2, 3};
+  private final Instant now = Instant.now();
+  private final Ring ring = MADE.freshRing();
+
+  JobRequestsTest() throws Exception {
+    ISSUER.register(MADE, ring);
+  }
+
+  private SignedRequest request(Map<String, ?> claims) throws Exception {
+    return ISSUER.job(ring, now, claims).request(DOCUMENT, now);
+  }
+
+  private void refused(Jws jws, String check) {
+    fails(() -> SignedRequest.verified(jws.text(), ring).requireRequesterIn(ring), check);
+  }
+
+  private static void fails(Runnable step, String check) {
+    assertThatThrownBy(step::run)
+        .isInstanceOfSatisfying(
+            EvidenceException.class, e -> assertThat(e.check()).isEqualTo(check));
+  }
+
+  @Test
+  void namesTheCommitAlsoFromAStoredState() throws Exception {
+    SignedRequest signed =
+        SignedRequest.verified(
+            request(Map.of()).jws().text(), RingState.decodeTrusted(RingState.encode(ring)));
+    assertThat(JobRequests.line(JobRequests.facts(signed)))
+        .startsWith("repository acme/app, branch main, commit " + MockIssuer.COMMIT);
+  }
+
+  @Test
+  void refusesForeignAndExpiredTokens() throws Exception {
+    refused(request(Map.of("repository", "acme/app2")).jws(), "oidc:claim");
+    refused(request(Map.of("ref", "refs/pull/1/merge")).jws(), "oidc:claim");
+    refused(request(Map.of("iss", "https://other.example")).jws(), "oidc:issuer");
+    refused(request(Map.of("aud", "vault")).jws(), "oidc:audience");
+    refused(
+        request(Map.of("aud", List.of(JobCredential.audience(ring.genesis()), "vault"))).jws(),
+        "oidc:audience");
+    refused(request(Map.of("exp", now.getEpochSecond())).jws(), "oidc:expired");
+    refused(request(Map.of("nbf", now.getEpochSecond() + 121)).jws(), "oidc:not-yet");
+    refused(
+        new MockIssuer().job(ring, now, Map.of()).request(DOCUMENT, now).jws(), "oidc:signature");
+    IdToken foreign = IdToken.parse(new MockIssuer().token(ring, now, Map.of()));
+    fails(
+        () -> foreign.verify(ISSUER.identity(), JobCredential.audience(ring.genesis()), now),
+        "oidc:signature");
+  }
+
+  @Test
+  void aSeenCredentialServesNoOtherKey() throws Exception {
+    MockIssuer.Job job = ISSUER.job(ring, now, Map.of());
+    IdentitySigner other = MADE.identity(TestRing.REQUESTER);
+    refused(
+        new MockIssuer.Job(job.credential(), other).request(DOCUMENT, now).jws(), "oidc:signature");
+    byte[] seen = job.credential().after(new byte[0]);
+    ByteBuffer.wrap(seen).put(other.publicKey().spki());
+    UnaryOperator<byte[]> append =
+        first -> ByteBuffer.allocate(first.length + seen.length).put(first).put(seen).array();
+    SigningRequest asked = job.request(DOCUMENT, now).request();
+    refused(
+        Jws.sign(
+            "ES256",
+            SigningRequest.TYPE,
+            "oidc",
+            Json.write(asked),
+            input -> append.apply(other.sign(append.apply(input)))),
+        "oidc:signature");
+    refused(
+        SignedRequest.sign(asked, other.publicKey().serial(), other::sign).jws(), "oidc:requester");
+    refused(SignedRequest.sign(asked, "oidc", other::sign).jws(), "oidc:token");
+  }
+
+  @Test
+  void zerosProveNothing() {
+    BigInteger modulus = new BigInteger(ISSUER.identity().keys().values().iterator().next(), 16);
+    byte[] challenges =
+        SignatureProof.challenges(modulus, Octets.EMPTY, Collections.nCopies(8, BigInteger.ZERO));
+    assertThat(
+            SignatureProof.holds(
+                modulus, BigInteger.TWO, Octets.EMPTY, Arrays.copyOf(challenges, 16 + 8 * 256)))
+        .isFalse();
+  }
+
+  @Test
+  void approvalsDoNotPassToAnotherCommit() throws Exception {
+    SignedRequest moved =
+        ISSUER.job(ring, now, Map.of("sha", "other")).sign(request(Map.of()).request());
+    assertThat(JobRequests.facts(moved)).isEmpty();
+    fails(
+        () -> SignedApproval.verified("", moved, ring, ring.parties(Role.DEVICE).get(0), now),
+        "oidc:binding");
+  }
+
+  @Test
+  void rotationAndRevocationEndRequests() throws Exception {
+    SignedRequest old = request(Map.of());
+    MockIssuer rotated = new MockIssuer();
+    rotated.register(MADE, ring);
+    fails(() -> old.requireRequesterIn(ring), "oidc:signature");
+    new TestPeople(MADE).takeInVersion4(ring, RingChange.of(ring).revoke(MockIssuer.REQUESTER));
+    refused(rotated.job(ring, now, Map.of()).request(DOCUMENT, now).jws(), "request:revoked");
+  }
+
+  @Test
+  void aRecordKeepsTheIdentityAndWithholdsTheAdminKey() {
+    Map.of(
+            "cannot change between",
+            new AccessPolicy.Requester(MockIssuer.REQUESTER, "", List.of("main")),
+            "admin key",
+            new AccessPolicy.Requester(MockIssuer.REQUESTER, "", List.of("swa"), ISSUER.identity()))
+        .forEach(
+            (why, entry) ->
+                assertThatThrownBy(
+                        () ->
+                            RingChange.of(ring)
+                                .policy(policy -> policy.with(entry))
+                                .configuration(now))
+                    .hasMessageContaining(why));
+  }
+}
