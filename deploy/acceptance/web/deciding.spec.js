@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { ada, canApprove, choose, node, open, page, ring, sees, visit } from './mock-page.js';
 import { altered, sha256 } from './mock-ring.js';
-import { axe, press } from './people.js';
+import { axe, decide, press } from './people.js';
 
 const NOTE = 'Release 2.4, with the fix for <b>large</b> uploads';
+const COMMIT = sha256('commit').slice(0, 40);
 const SUMS = ['amd64.deb', 'arm64.deb'].map((end) => `${sha256(end)}  example-2.4.0-${end}\n`).join('');
 const REFUSAL = { agent: 'cy', lasting: true, reason: 'policy:name: The tests have not run' };
 const CERTIFICATE = {
@@ -101,6 +102,25 @@ test('a comment is signed with the approval, and only signed comments are shown'
   assert.deepEqual(ring.received.map(({ v, comment }) => [v, comment]), Array(5).fill([3, 'Größe checked']));
 });
 
+test('a CI job’s request shows repository, branch and commit, and a wrong token shows nothing', async () => {
+  const job = (claims) => ring.ask('SHA256SUMS', SUMS, { v: 2, requester: 'pipeline', note: 'Release 2.4' }, {}, { sha: COMMIT, ...claims });
+  const asked = job();
+  await visit('inbox');
+  await sees(`acme/app · main · ${COMMIT}`);
+  await look('job-inbox');
+  await open(asked);
+  assert.deepEqual(await group('CI job').locator('dd:visible').allTextContents(), ['acme/app', 'main', COMMIT]);
+  assert.deepEqual(await axe(page), []);
+  await look('job');
+  await decide(ada);
+
+  for (const [check, claims] of Object.entries({ 'oidc:claim': { repository: 'acme/fork' }, 'oidc:audience': { aud: 'other' }, 'oidc:expired': { exp: 1 } })) {
+    await open(job(claims));
+    assert.equal(await page.locator('main code').first().textContent(), check);
+    assert.equal(await page.getByText(COMMIT).count(), 0);
+  }
+});
+
 test('a CSR is compared with the certificate, and a private key never leaves the page', async () => {
   const both = String(execFileSync('openssl', ['req', '-newkey', 'ed25519', '-nodes', '-keyout', '-', '-subj', '/CN=a'], { stdio: 'pipe' }));
   const der = (kind) => execFileSync('openssl', [kind, '-outform', 'DER'], { input: both });
@@ -158,13 +178,13 @@ test('a substitution whose count is used up is not active', async () => {
   await look('delegations');
 });
 
-test('checked evidence shows the note and each comment once', async () => {
+test('checked evidence shows the note, the commit and each comment once', async () => {
   const devices = ['amber', 'dune'].map((name) => ({ name, approvals: [{ agent: 'ben', comments: { ben: 'Looks right' } }] }));
   const { id, view } = release();
-  ring.report = { good: true, ...view, evidence: { ...view, request: id, record: 1, released: view.accepted, note: NOTE, devices } };
+  ring.report = { good: true, ...view, evidence: { ...view, request: id, record: 1, released: view.accepted, note: NOTE, job: { commit: COMMIT }, devices } };
   await visit('evidence');
   await page.getByLabel('Choose the evidence').setInputFiles({ name: 'a.evidence', mimeType: 'text/plain', buffer: Buffer.from('text') });
-  await sees('The evidence is valid');
+  await sees(COMMIT);
   assert.deepEqual(await page.locator('.says').allTextContents(), [`build says: ${NOTE}`, 'ben says: Looks right']);
   await look('evidence');
 });

@@ -2,6 +2,7 @@
 import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { identityAt, jobRequest } from './mock-job.js';
 
 export const PAGES = new URL('../../../authorizing-agent/src/main/resources/io/countersign/agent/console/', import.meta.url);
 export const COORDINATOR = 'coordinator';
@@ -35,7 +36,7 @@ export const described = (name, content) => ({ name, purpose: 'document', alg: A
 export class MockRing {
   passPhrase = 'tulip anvil harbour seventeen';
   admin = generateKeyPairSync('rsa', { modulusLength: 2048 });
-  parties = Object.fromEntries([...DEVICES, COORDINATOR, NODE, 'build'].map((name) => [name, generateKeyPairSync('ec', { namedCurve: 'P-256' })]));
+  parties = Object.fromEntries([...DEVICES, COORDINATOR, NODE, 'build', 'pipeline'].map((name) => [name, generateKeyPairSync('ec', { namedCurve: 'P-256' })]));
   /** By id: `view`, `request`, `content`, `chains` and `review`. A test may change each. */
   requests = new Map();
   /** The payloads of the approvals and dissents that arrived. */
@@ -54,7 +55,7 @@ export class MockRing {
   /** Makes a ring in which ada and ben approve. Only ada has a bundle. */
   static async create() {
     const ring = new MockRing();
-    const role = (name) => ({ [COORDINATOR]: 'coordinator', [NODE]: 'agents', build: 'requester' })[name] ?? 'device';
+    const role = (name) => ({ [COORDINATOR]: 'coordinator', [NODE]: 'agents', build: 'requester', pipeline: 'requester' })[name] ?? 'device';
     const modulus = Buffer.from(ring.admin.publicKey.export({ format: 'jwk' }).n, 'base64url').toString('hex');
     const keys = [['swa', 'admin'], ['release', 'document,x509,crl']].map(([name, purpose]) => ({
       record: jws(ring.admin, 'key', {
@@ -84,7 +85,10 @@ export class MockRing {
     const added = (list) => ({ size: list.length, set: list.map((entry, at) => ({ at, entry })) });
     const changes = JSON.stringify({
       record: { ...kept(lists), agents: added(agents) },
-      policy: { ...kept(policy), people: added([{ name: 'ada' }, { name: 'ben' }]) },
+      policy: {
+        ...kept(policy), people: added([{ name: 'ada' }, { name: 'ben' }]),
+        requesters: added([{ name: 'pipeline', person: '', keys: ['release'], oidc: identityAt(this.admin) }]),
+      },
       consents: {},
     });
     this.records.push(jws(this.admin, 'ring', { v: 3, ring: 'release', sequence: 1, previous: this.pin, issued, length: changes.length, offset: 0, changes }));
@@ -96,20 +100,24 @@ export class MockRing {
     return jws(this.admin, 'ring', { ...last, sequence: last.sequence + 1, previous: idOf(last) });
   }
 
-  /** Adds a request. `fields` replace those that the requester signs, and `review` those of the node's description. */
-  ask(name, text, fields = {}, review = {}) {
+  /**
+   * Adds a request. `fields` replace those that the requester signs, and `review` those of the node's description.
+   * With a token's `claims`, a CI job signs it.
+   */
+  ask(name, text, fields = {}, review = {}, claims = null) {
     const payload = {
       v: 1, key: 'release', mode: 'any', ...described(name, text), form: 'content', requester: 'build',
       notBefore: now() - 600, notAfter: now() + 85_000, nonce: randomBytes(16).toString('hex'), ...fields,
     };
     const { key, digest, size, requester, notBefore, notAfter } = payload;
-    const id = idOf(payload);
+    const request = claims ? jobRequest(this.admin, this.pin, payload, claims) : jws(this.parties.build, 'request', payload);
+    const id = idOf(payloadOf(request));
     const view = {
       id, name, key, algorithm: ALG, digest, size, requester, state: 'collecting', missing: 'waits for ada', culprits: [], reason: '',
       people: { have: 1, need: 2, text: 'people 1 of 2 (needs: ada)', approved: ['ben'], declined: [] },
       devices: { have: 4, need: 3 }, accepted: notBefore, notAfter, ended: 0,
     };
-    const asked = { id, view, request: jws(this.parties.build, 'request', payload), content: Buffer.from(text), chains: {}, review };
+    const asked = { id, view, request, content: Buffer.from(text), chains: {}, review };
     this.requests.set(id, asked);
     this.changed();
     return asked;
