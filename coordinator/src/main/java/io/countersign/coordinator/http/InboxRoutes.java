@@ -50,6 +50,7 @@ final class InboxRoutes {
   private final CaRoutes authority;
   private final DelegationRoutes delegations;
   private final InboxWatch watch;
+  private final OwnRequestRoutes own;
 
   /**
    * An authenticated caller.
@@ -86,7 +87,9 @@ final class InboxRoutes {
       BodyReader bodies,
       AgentCalls calls,
       CaRoutes authority,
-      DelegationRoutes delegations) {
+      DelegationRoutes delegations,
+      RequestRoutes requests) {
+    this.own = new OwnRequestRoutes(setup, bodies, calls, requests);
     this.delegations = delegations;
     this.authority = authority;
     this.setup = setup;
@@ -113,6 +116,8 @@ final class InboxRoutes {
                   case "rehearsal" ->
                       pathEnd(
                           () -> new RehearsalRoutes(asker, bodies, calls).ofCard(request, card));
+                  case "own" ->
+                      pathPrefix(segment(), requester -> own.routes(request, card, requester));
                   case "delegations" -> delegations.ofCard(request, card);
                   default -> oneRequest(request, card, id);
                 }));

@@ -138,6 +138,12 @@ final class RequestRoutes {
         .thenApply(Submitted::response);
   }
 
+  /** Submits a request that arrived on another route. */
+  CompletionStage<RequestView> accept(SubmitBody body, String requester) {
+    return submitIfAdmitted(admitted(body, requester), body, Duration.ZERO)
+        .thenApply(Submitted::view);
+  }
+
   private CompletionStage<HttpResponse> submitRange(HttpRequest request, String requester) {
     Duration waitFor = Routes.waitOf(request, setup);
     return bodies
@@ -279,7 +285,7 @@ final class RequestRoutes {
     }
   }
 
-  private CompletionStage<HttpResponse> list(HttpRequest request, String requester) {
+  CompletionStage<HttpResponse> list(HttpRequest request, String requester) {
     requireValidWait(request);
     int limit = Routes.limitOf(request, 100, 100);
     Optional<String> after = request.getUri().query().get("after").map(Routes::requireId);
@@ -301,6 +307,10 @@ final class RequestRoutes {
 
   private CompletionStage<HttpResponse> cancel(HttpRequest request, Octets id, String requester) {
     bodies.ignore(request);
+    return cancel(id, requester);
+  }
+
+  CompletionStage<HttpResponse> cancel(Octets id, String requester) {
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.Reply> replyTo) ->
@@ -315,7 +325,7 @@ final class RequestRoutes {
   }
 
   /** Returns the view with the signature, if any, which saves the client a second call. */
-  private static RequestView whole(CoordinatorCommand.Found found) {
+  static RequestView whole(CoordinatorCommand.Found found) {
     return found.signature().map(found.view()::with).orElse(found.view());
   }
 

@@ -121,7 +121,7 @@ final class Routes {
     this.authority = new CaRoutes(CaService.get(system), ring, bodies);
     this.attachments = new AttachmentRoutes(CaService.get(system), setup, bodies);
     this.delegations = new DelegationRoutes(setup, asker, bodies, calls);
-    this.inbox = new InboxRoutes(setup, asker, bodies, calls, authority, delegations);
+    this.inbox = new InboxRoutes(setup, asker, bodies, calls, authority, delegations, requests);
     this.rehearsal = new RehearsalRoutes(asker, bodies, calls);
     this.tokens = new TokenRoutes(setup, asker, bodies);
     this.overview = new OverviewRoutes(setup, asker, delegations, authority);

@@ -30,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -207,6 +208,25 @@ class ApiDescriptionTest {
     calls.put("timeline", () -> overview("/requests/" + request.id().hex()));
     calls.put("activity", () -> overview("/activity"));
     calls.put("expiries", () -> overview("/expiries"));
+    SignedRequest byCard = api.request();
+    String own = "/v1/inbox/own/" + TestRing.REQUESTER;
+    calls.put(
+        "submitOwn",
+        () -> {
+          people.takeInVersion4(RING.ring(), TestPeople.link(RING.ring(), "di"));
+          assertThat(api.call(people, "bo", own, "").body()).contains("request:rights");
+          assertThat(api.call(people, "di", own + "/" + request.id().hex(), "").body())
+              .contains("not made in the console");
+          String signed = people.request(RING.ring(), "di", byCard.request()).jws().text();
+          assertThat(api.call(people, "di", own, signed + " ?").statusCode()).isEqualTo(400);
+          return api.call(
+              people, "di", own, signed + " " + Base64.getEncoder().encodeToString(DOCUMENT));
+        });
+    calls.put("listOwn", () -> api.call(people, "di", own, ""));
+    calls.put("showOwn", () -> api.call(people, "di", own + "/" + byCard.id().hex(), ""));
+    calls.put(
+        "cancelOwn",
+        () -> api.call(people, "di", own + "/" + byCard.id().hex() + "/cancel", "cancel"));
 
     Map<String, Operation> operations = operations();
     assertThat(calls.keySet()).containsExactlyInAnyOrderElementsOf(operations.keySet());

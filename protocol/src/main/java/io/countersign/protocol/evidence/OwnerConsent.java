@@ -86,12 +86,17 @@ public final class OwnerConsent {
     }
     List<OwnerConsent> needed = new ArrayList<>();
     List<String> builds = version < Versions.PROOFS ? List.of() : Widening.builds(before, next);
+    Map<String, List<String>> cards =
+        version < Versions.PROOFS ? Map.of() : Widening.requestingCards(before, next);
     for (KeyRecord record :
-        builds.isEmpty() ? AffectedKeys.of(before.configuration(), next) : next.keyRecords()) {
+        builds.isEmpty() && cards.isEmpty()
+            ? AffectedKeys.of(before.configuration(), next)
+            : next.keyRecords()) {
       Ring.KeySet key = before.keys.get(record.name());
       if (key != null && before.settings(key.name()).ownerConsent()) {
         List<String> reasons = new ArrayList<>(Widening.of(before, next, key.record()));
         reasons.addAll(builds);
+        reasons.addAll(cards.getOrDefault(key.name(), List.of()));
         if (!reasons.isEmpty()) {
           needed.add(new OwnerConsent(before, key, next, reasons));
         }

@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.CardRequests;
 import io.countersign.protocol.evidence.internal.RequesterRights;
 import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -8,7 +9,8 @@ import java.time.Instant;
 
 /**
  * A signing request with its JWS. An instance from {@link #verified} has a valid signature from a
- * registered requester or service, or from a coordinator if it declares an {@link AutomaticRecord}.
+ * registered requester, its linked person or a service, or from a coordinator if it declares an
+ * {@link AutomaticRecord}.
  *
  * @param jws the signed text, kept byte for byte
  * @param request the parsed payload
@@ -57,6 +59,10 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
     SignedRequest read = READ.of(text);
     if (JobRequests.applies(read, ring)) {
       JobRequests.verify(read, ring);
+      return read;
+    }
+    if (CardRequests.isSignedByCard(read.jws())) {
+      CardRequests.verify(read, ring);
       return read;
     }
     SigningRequest request = read.request();

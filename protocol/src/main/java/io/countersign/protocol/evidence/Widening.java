@@ -1,11 +1,14 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.CardRequests;
 import io.countersign.protocol.evidence.internal.CustodyEffects;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.evidence.internal.Roster;
+import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.internal.oidc.JobRequests;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +36,32 @@ final class Widening {
     this.after = after;
     this.record = record;
     this.key = record.name();
+  }
+
+  /** Returns, by key, a clause for each card that a record of version 4 newly lets request. */
+  static Map<String, List<String>> requestingCards(RingView before, Configuration after) {
+    List<CardRequests.Right> known =
+        before.formatVersion < Versions.PROOFS
+            ? List.of()
+            : CardRequests.rights(before.configuration());
+    Map<String, List<String>> clauses = new HashMap<>();
+    for (CardRequests.Right right : CardRequests.rights(after)) {
+      AccessPolicy.Requester requester = right.requester();
+      if (known.stream()
+          .noneMatch(
+              old ->
+                  old.requester().name().equals(requester.name())
+                      && old.userKey().equals(right.userKey()))) {
+        for (String key : requester.keys()) {
+          clauses
+              .computeIfAbsent(key, unused -> new ArrayList<>())
+              .add(
+                  "a card of %s may request as %s".formatted(requester.person(), requester.name()));
+        }
+      }
+    }
+    clauses.remove(RingRecord.SWA);
+    return clauses;
   }
 
   /** Returns one clause for each way, or nothing if access stays or narrows. */

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
@@ -106,6 +107,26 @@ public final class TestPeople {
   /** Returns a person's latest card. */
   public KeyPair card(String name) {
     return cards.get(name);
+  }
+
+  /** Signs a request with a person's card, as the web console does. */
+  public SignedRequest request(Ring ring, String name, SigningRequest request) {
+    Jws jws =
+        Jws.sign(
+            "RS256",
+            SigningRequest.TYPE,
+            ring.agent(name).orElseThrow().serial(),
+            Json.write(request),
+            signer(name));
+    return new SignedRequest(jws, request, jws.payloadSha256());
+  }
+
+  /** Links the test ring's requester to a person, or to nobody. */
+  public static RingChange link(Ring ring, String person) {
+    var rights =
+        new AccessPolicy.Requester(
+            TestRing.REQUESTER, person, List.of(TestRing.MAIN, RingRecord.SWA));
+    return RingChange.of(ring).policy(policy -> policy.with(rights));
   }
 
   /** Returns a signer with a person's latest card. */

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.CardRequests;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.RequestKind;
@@ -225,6 +226,12 @@ public final class ResolvedRequest {
     if (ring.revokes(asked.requester())) {
       return Optional.of("the requester " + asked.requester() + " is revoked");
     }
+    if (hasFormerCard(request.jws(), asked, ring)) {
+      return Optional.of(
+          "the card that signed it may no longer request as "
+              + asked.requester()
+              + ": submit a new request");
+    }
     if (hasFormerKey(request.jws(), asked, ring)) {
       return Optional.of(
           "the identity key of the requester "
@@ -382,8 +389,8 @@ public final class ResolvedRequest {
     if (ring.formatVersion() >= AccessPolicy.RECORD_VERSION) {
       Jws jws = JobRequests.parse(text);
       SigningRequest request = SignedRequest.again(text);
-      if (JobRequests.isSignedByJob(jws)) {
-        // The ring keeps no former issuer keys. An open request is verified by whyOver.
+      if (JobRequests.isSignedByJob(jws) || hasFormerCard(jws, request, ring)) {
+        // The ring keeps no former issuer keys or cards. An open request is judged by whyOver.
         return new SignedRequest(jws, request, jws.payloadSha256());
       }
       for (Ring.Party former : ring.history(request.requester())) {
@@ -396,9 +403,18 @@ public final class ResolvedRequest {
     return SignedRequest.verified(text, ring);
   }
 
+  private static boolean hasFormerCard(Jws jws, SigningRequest request, Ring ring) {
+    return CardRequests.isSignedByCard(jws)
+        && CardRequests.cardOf(ring, request.requester())
+            .filter(
+                card -> card.serial().equals(jws.keyId()) && card.notAfter() >= request.notAfter())
+            .isEmpty();
+  }
+
   private static boolean hasFormerKey(Jws jws, SigningRequest request, Ring ring) {
     return ring.party(request.requester())
         .filter(party -> !party.serial().equals(jws.keyId()) && !JobRequests.isSignedByJob(jws))
+        .filter(party -> !CardRequests.isSignedByCard(jws))
         .isPresent();
   }
 

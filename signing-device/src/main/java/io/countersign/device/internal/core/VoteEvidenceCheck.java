@@ -5,6 +5,7 @@ import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.CardRequests;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.internal.RequesterRights;
@@ -65,7 +66,8 @@ final class VoteEvidenceCheck {
       throw new RefusalException(
           Code.EXPIRED, "request:revoked", "the requester " + name + " is revoked");
     }
-    if (ring.party(name).filter(p -> p.serial().equals(evidence.requesterSerial())).isEmpty()) {
+    if (ring.party(name).filter(p -> p.serial().equals(evidence.requesterSerial())).isEmpty()
+        && !CardRequests.isCurrent(ring, name, evidence.requesterSerial())) {
       throw new RefusalException(
           Code.EXPIRED, "request:revoked", "the key of the requester " + name + " was replaced");
     }

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.CardRequests;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.Versions;
 import java.io.IOException;
@@ -30,6 +31,12 @@ record Version4(Ring ring, Configuration next, RecordReaders readers, Listener l
       return readers.hasDeviceBelow(present, Versions.PROOFS)
           ? Optional.empty()
           : Optional.of("it carries a key's consent");
+    }
+    if (!begun
+        && !CardRequests.rights(ring.configuration()).containsAll(CardRequests.rights(next))
+        && ring.policy().software().builds().isEmpty()
+        && readers.allRead(present, Versions.PROOFS)) {
+      return Optional.of("it lets a person request in the web console");
     }
     if (begun || !allowsResharing()) {
       return Optional.empty();
