@@ -5,7 +5,7 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.FormatOptions;
-import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.FromDigest;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -41,7 +41,7 @@ import org.bouncycastle.asn1.ess.SigningCertificateV2;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 
 /** A detached CMS signature. The ring signs its attributes, which hold the document's digest. */
-public final class CmsFormat implements SignatureFormat, WithEvidence {
+public final class CmsFormat implements FromDigest, WithEvidence {
   private static final String PEM = "pem";
   private static final int PEM_COLUMNS = 64;
 
@@ -62,9 +62,21 @@ public final class CmsFormat implements SignatureFormat, WithEvidence {
 
   @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    Input signed =
+        signingInput(DocumentDigests.hash(options.algorithm().hashAlgorithm(), input), options);
+    return new Prepared(
+        ToBeSigned.of(
+            String.valueOf(input.getFileName()),
+            signed.purpose(),
+            options.algorithm(),
+            signed.bytes().toByteArray()));
+  }
+
+  @Override
+  public Input signingInput(Octets digest, FormatOptions options) throws IOException {
     SignedDataWriter.check("a CMS signature", options);
     SignatureAlgorithm algorithm = options.algorithm();
-    Octets digest = DocumentDigests.hash(algorithm.hashAlgorithm(), input);
+
     Octets certificate = Octets.of(SignedDataWriter.structure(options.chain().get(0)).getEncoded());
     ASN1EncodableVector all = new ASN1EncodableVector();
     all.add(attribute(CMSAttributes.contentType, CMSObjectIdentifiers.data));
@@ -81,12 +93,11 @@ public final class CmsFormat implements SignatureFormat, WithEvidence {
                 SignedDataWriter.hash(algorithm.hashAlgorithm()),
                 CMSAlgorithmProtection.SIGNATURE,
                 SignedDataWriter.scheme(algorithm))));
-    return new Prepared(
-        ToBeSigned.of(
-            String.valueOf(input.getFileName()),
-            options.key().purposeFor("cms"),
-            algorithm,
-            new DERSet(all).getEncoded(ASN1Encoding.DER)));
+    return new Input(
+        "",
+        options.key().purposeFor("cms"),
+        /* afterDocument= */ false,
+        Octets.of(new DERSet(all).getEncoded(ASN1Encoding.DER)));
   }
 
   private static Attribute attribute(ASN1ObjectIdentifier type, ASN1Encodable value) {

@@ -58,12 +58,16 @@ abstract class DocumentSignature implements SignatureFormat {
     return new Prepared(toBeSigned(input, trailer(options)));
   }
 
-  private ToBeSigned toBeSigned(Path input, Trailer trailer) throws IOException {
+  String requestName(Path input, Trailer trailer) {
     String note =
         "%s, %s, key %s".formatted(title, trailer.time(), OpenPgpKey.text(trailer.issuer()));
+    return DetachedSignatures.requestName(input, note);
+  }
+
+  private ToBeSigned toBeSigned(Path input, Trailer trailer) throws IOException {
     try (InputStream all =
         new SequenceInputStream(data(input), new ByteArrayInputStream(trailer.bytes()))) {
-      return ToBeSigned.read(DetachedSignatures.requestName(input, note), trailer.algorithm(), all);
+      return ToBeSigned.read(requestName(input, trailer), trailer.algorithm(), all);
     }
   }
 

@@ -3,6 +3,8 @@ package io.countersign.client.internal.openpgp;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FromDigest;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +20,7 @@ import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.openpgp.PGPSignature;
 
 /** A detached OpenPGP signature, armored or binary, as {@code gpg --detach-sign} makes. */
-public final class OpenPgpFormat extends DocumentSignature {
+public final class OpenPgpFormat extends DocumentSignature implements FromDigest {
   private static final String BINARY = "binary";
 
   public OpenPgpFormat() {
@@ -48,6 +50,16 @@ public final class OpenPgpFormat extends DocumentSignature {
   @Override
   InputStream data(Path document) throws IOException {
     return Files.newInputStream(document);
+  }
+
+  @Override
+  public Input signingInput(Octets digest, FormatOptions options) {
+    Trailer trailer = trailer(options);
+    return new Input(
+        requestName(NO_INPUT, trailer),
+        Purposes.DOCUMENT,
+        /* afterDocument= */ true,
+        Octets.of(trailer.bytes()));
   }
 
   @Override

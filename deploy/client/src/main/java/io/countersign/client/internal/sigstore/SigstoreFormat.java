@@ -12,8 +12,9 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
-import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.FromDigest;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import java.util.Set;
  * A sigstore bundle with a message signature and a public key's hint. It has no certificate, time
  * stamp or transparency log entry. The key signs the document itself, so approvers see that.
  */
-public final class SigstoreFormat implements SignatureFormat {
+public final class SigstoreFormat implements FromDigest {
   private static final String MEDIA_TYPE_START = "application/vnd.dev.sigstore.bundle";
   private static final String MEDIA_TYPE = MEDIA_TYPE_START + ".v0.3+json";
   private static final Set<String> READABLE =
@@ -58,11 +59,25 @@ public final class SigstoreFormat implements SignatureFormat {
   }
 
   @Override
-  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+  public Input signingInput(Octets digest, FormatOptions options) {
+    requireAlgorithm(options);
+    return new Input(
+        DetachedSignatures.requestName(NO_INPUT, "sigstore bundle"),
+        Purposes.DOCUMENT,
+        /* afterDocument= */ true,
+        Octets.EMPTY);
+  }
+
+  private static void requireAlgorithm(FormatOptions options) {
     options.refusePss("sigstore's verifier");
     if (options.algorithm() != ALGORITHM) {
       throw new FormatException("sigstore uses RSA keys only with SHA-256: leave --hash out");
     }
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    requireAlgorithm(options);
     try (InputStream in = Files.newInputStream(input)) {
       return new Prepared(
           ToBeSigned.read(DetachedSignatures.requestName(input, "sigstore bundle"), ALGORITHM, in));

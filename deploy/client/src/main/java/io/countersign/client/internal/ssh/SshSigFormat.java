@@ -12,7 +12,7 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
-import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.FromDigest;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import org.bouncycastle.util.Arrays;
 
 /** The signature of {@code ssh-keygen -Y sign}, which git also uses (OpenSSH's PROTOCOL.sshsig). */
-public final class SshSigFormat implements SignatureFormat {
+public final class SshSigFormat implements FromDigest {
   private static final String BEGIN = "-----BEGIN SSH SIGNATURE-----";
   private static final String END = "-----END SSH SIGNATURE-----";
   private static final byte[] MAGIC = ascii("SSHSIG");
@@ -117,6 +117,16 @@ public final class SshSigFormat implements SignatureFormat {
             Purposes.DOCUMENT,
             options.algorithm(),
             message.bytes()));
+  }
+
+  @Override
+  public Input signingInput(Octets digest, FormatOptions options) {
+    Message message = new Message(namespace(options.parameters()), hash(options), digest);
+    return new Input(
+        DetachedSignatures.requestName(NO_INPUT, "SSH signature"),
+        Purposes.DOCUMENT,
+        /* afterDocument= */ false,
+        Octets.of(message.bytes()));
   }
 
   private static Hash hash(FormatOptions options) {

@@ -24,7 +24,11 @@ public final class CertificateReader {
    * @throws IOException if the file holds no certificate, or anything else
    */
   public static List<Octets> read(Path file) throws IOException {
-    byte[] bytes = TextFile.bytes(file, MAX_BYTES);
+    return read(file.toString(), TextFile.bytes(file, MAX_BYTES));
+  }
+
+  /** As {@link #read(Path)}, for a file's content and the name by which errors call it. */
+  public static List<Octets> read(String file, byte[] bytes) throws IOException {
     if (bytes.length > MAX_BYTES) {
       throw new IOException(file + " is too long to be certificates");
     }

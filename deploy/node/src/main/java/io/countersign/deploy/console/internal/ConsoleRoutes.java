@@ -39,6 +39,7 @@ final class ConsoleRoutes {
       WebRoute.Handler desk) {}
 
   static List<WebRoute> of(Backend node, Rendering rendering) {
+    FileSignatures files = new FileSignatures(rendering.records());
     return List.of(
         WebRoute.get(HELLO, node.hello()),
         WebRoute.post(STORE, STORE_BYTES, node.store()),
@@ -47,6 +48,8 @@ final class ConsoleRoutes {
         WebRoute.post("/api/review", rendering.maxBytes(), rendering::review),
         WebRoute.post("/api/evidence", rendering.maxBytes(), rendering::evidence),
         WebRoute.post("/api/history", SMALL_BYTES, rendering::history),
+        WebRoute.post("/api/signing-input", FileSignatures.MAX_BYTES, files::signingInput),
+        WebRoute.post("/api/signature-file", FileSignatures.MAX_BYTES, files::signatureFile),
         StaticFiles.route(FILES));
   }
 

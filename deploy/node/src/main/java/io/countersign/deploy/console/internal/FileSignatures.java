@@ -1,0 +1,168 @@
+package io.countersign.deploy.console.internal;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.RingKey;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FromDigest;
+import io.countersign.client.internal.formats.Formats;
+import io.countersign.deploy.config.internal.CertificateReader;
+import io.countersign.deploy.web.internal.Refusal;
+import io.countersign.deploy.web.internal.Reply;
+import io.countersign.deploy.web.internal.WebRoute;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The two halves of a signature format, for a signed-in page. They get no document, keep nothing,
+ * and submit nothing.
+ */
+record FileSignatures(VerifiedRecords records) {
+  /** Room for a file of certificates. */
+  static final int MAX_BYTES = 384 * 1024;
+
+  /**
+   * @param extension follows the document's name in the signature file's name
+   */
+  private record SignatureFile(String extension, Octets content) {}
+
+  Reply signingInput(WebRoute.Call call) throws IOException, InterruptedException {
+    Ring ring = records.ring(call);
+    Posted posted = Posted.of(call.body().read());
+    long time =
+        posted
+            .count("time")
+            .filter(one -> one <= SigningRequest.LAST_SECOND)
+            .orElseThrow(() -> Posted.malformed("time", "seconds since 1970"));
+    try {
+      return Reply.json(
+          input(posted, options(ring, posted.text("key"), algorithm(posted), time, posted)));
+    } catch (FormatException e) {
+      throw refused(String.valueOf(e.getMessage()));
+    }
+  }
+
+  Reply signatureFile(WebRoute.Call call) throws IOException, InterruptedException {
+    Ring ring = records.ring(call);
+    Posted posted = Posted.of(call.body().read());
+    SigningRequest request = SignedRequest.again(posted.text("request"));
+    try {
+      return Reply.json(
+          file(
+              posted,
+              request,
+              options(ring, request.key(), request.algorithm(), request.notBefore(), posted)));
+    } catch (FormatException e) {
+      throw refused(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static SignatureFile file(Posted posted, SigningRequest request, FormatOptions options)
+      throws IOException {
+    Octets signature = posted.bytes("signature");
+    ToBeSigned signed = ToBeSigned.ofDigest(request.name(), request.algorithm(), request.dochash());
+    if (!signed.isSignedBy(options.key().publicKey(), signature)) {
+      throw refused("the coordinator sent a signature that does not verify: tell its operator");
+    }
+    Optional<FromDigest> format = format(posted);
+    if (format.isEmpty()) {
+      return new SignatureFile(".sig", signature);
+    }
+    if (format.get().name().equals("cms")) {
+      // The file holds the signed attributes, which the coordinator drops when a request ends.
+      signed =
+          ToBeSigned.of(
+              request.name(),
+              request.purpose(),
+              request.algorithm(),
+              input(posted, options).bytes().toByteArray());
+      if (!signed.digest().equals(request.dochash())) {
+        throw refused(
+            "the request was made for another file or certificate: choose the same ones again");
+      }
+    }
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    format.get().attach(FromDigest.NO_INPUT, options, new Prepared(signed), signature, out);
+    return new SignatureFile(format.get().output(""), Octets.of(out.toByteArray()));
+  }
+
+  private static FromDigest.Input input(Posted posted, FormatOptions options) throws IOException {
+    Octets digest = posted.bytes("digest");
+    if (digest.length() != options.algorithm().digestLength()) {
+      throw Posted.malformed("digest", "a hash for the algorithm");
+    }
+    Optional<FromDigest> format = format(posted);
+    return format.isPresent()
+        ? format.get().signingInput(digest, options)
+        : new FromDigest.Input("", Purposes.DOCUMENT, /* afterDocument= */ true, Octets.EMPTY);
+  }
+
+  /** Returns nothing for a raw signature. */
+  private static Optional<FromDigest> format(Posted posted) {
+    String name = posted.text("format");
+    if (name.equals("raw")) {
+      return Optional.empty();
+    }
+    for (var format : Formats.all()) {
+      if (format instanceof FromDigest detached && format.name().equals(name)) {
+        return Optional.of(detached);
+      }
+    }
+    throw Posted.malformed("format", "raw or a detached format");
+  }
+
+  private static SignatureAlgorithm algorithm(Posted posted) {
+    try {
+      return SignatureAlgorithm.fromLabel(posted.text("alg"));
+    } catch (IllegalArgumentException e) {
+      throw Posted.malformed("alg", "a signature algorithm");
+    }
+  }
+
+  private static FormatOptions options(
+      Ring ring, String name, SignatureAlgorithm algorithm, long time, Posted posted) {
+    Ring.KeySet key =
+        ring.key(name).orElseThrow(() -> Posted.malformed("key", "a key of this ring"));
+    return new FormatOptions(
+        new RingKey(name, key.publicKey(), key.record().purposes().names(), ring.added(key)),
+        algorithm,
+        posted.optionalBytes("certificates").map(FileSignatures::chain).orElse(List.of()),
+        Instant.ofEpochSecond(time),
+        Map.of());
+  }
+
+  private static List<X509Certificate> chain(Octets file) {
+    List<X509Certificate> chain = new ArrayList<>();
+    try {
+      CertificateFactory factory = CertificateFactory.getInstance("X.509");
+      for (Octets der : CertificateReader.read("the file", file.toByteArray())) {
+        chain.add(
+            (X509Certificate)
+                factory.generateCertificate(new ByteArrayInputStream(der.toByteArray())));
+      }
+    } catch (IOException | CertificateException e) {
+      throw refused("the certificate cannot be read: choose the key's certificate, as PEM or DER");
+    }
+    return chain;
+  }
+
+  private static Refusal refused(String detail) {
+    return new Refusal(400, "format", detail);
+  }
+}
