@@ -4,6 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { start, stopAll } from './commands.js';
 import { decide, enrol, launch, newPerson, openRequest, signIn } from './people.js';
+import { signFiles } from './signing.js';
 
 const FILE = 'notes.txt';
 const SMALL_SPLIT_RING = ['--split', 'on', '--devices', '3', '--threshold', '2', '--bits', '2048', '--heartbeat-sources', '0'];
@@ -27,10 +28,12 @@ try {
   await visitor.page.getByRole('navigation').getByRole('link', { name: 'Ring' }).click();
   await visitor.page.getByRole('heading', { name: 'Devices by site' }).waitFor();
   if (process.env.SCREENSHOTS) await visitor.page.screenshot({ path: join(process.env.SCREENSHOTS, 'demo-ring.png') });
+  const home = demo.output.match(/temporary ring in (.*)/)[1];
+  await signFiles(visitor, new URL(link).origin, ['--home', home, '--ring', 'demo']);
   demo.type('');
   assert.match((await demo.exits(0)).output, /Verified OK/);
   assert.match(demo.output, /message servers of devices: amber-server, /);
-  assert(!existsSync(demo.output.match(/temporary ring in (.*)/)[1]), 'the ring was left behind');
+  assert(!existsSync(home), 'the ring was left behind');
   assert.deepEqual(visitor.problems, []);
 } finally {
   console.log(demo.output.replaceAll(/^/gm, '   | '));

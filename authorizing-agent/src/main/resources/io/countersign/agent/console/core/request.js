@@ -64,6 +64,15 @@ function requireDocumentForm(code, { name, alg, size, digest }, enclosed) {
 export const isAutomatic = (ring, { key, purpose, name, requester }) =>
   key === ADMIN_KEY && purpose === 'admin' && /^automatic-\d+-of-./.test(name) && ring.party(requester)?.role === 'coordinator';
 
+/** Returns the card of the linked person, if it may sign a requester's requests. @param {Ring} ring @param {string} requester */
+export function requestingCard(ring, requester) {
+  const { requesters, people, delegations } = ring.policy;
+  const card = ring.agent(requesters.find(({ name, oidc }) => name === requester && !oidc)?.person ?? '');
+  if (!card || ring.version < 4 || ring.party(requester)?.role !== 'requester' || ring.revokes(requester) || ring.revokes(card)) return undefined;
+  const own = (/** @type {{name: string}} */ { name }) => name === card.name;
+  return delegations.served.some(own) && !delegations.held.some(own) && people.find(own)?.agentClass === '' ? card : undefined;
+}
+
 /**
  * Verifies the requester's signature, and that the request has this id.
  * @param {Ring} ring @param {string} id @param {string} text @returns {Promise<Signed>}
@@ -87,7 +96,9 @@ export async function verifyRequest(ring, id, text) {
   check(registered, 'request:requester', `${request.requester} is not a registered requester`);
   const oidc = ring.policy.requesters.find(({ name }) => name === request.requester)?.oidc;
   const job = oidc && (await verifyJob(jws, request, oidc, ring.genesis));
-  if (!oidc) await verifyJws(jws, requester.key, 'request:signature');
+  const forFile = ['document', 'cms'].includes(purpose) && key !== ADMIN_KEY;
+  const card = jws.alg === 'RS256' && forFile ? requestingCard(ring, request.requester) : undefined;
+  if (!oidc) await verifyJws(jws, (card ?? requester).key, 'request:signature');
   check(hex(await sha256(jws.payload)) === id, 'request:id', 'the coordinator sent another request than was asked for');
   return { id, text, request, ...(job && { job }) };
 }

@@ -23,21 +23,35 @@ export function staleNotice(error) {
  * @param {string} path follows /v1/overview
  * @param {(answer: T) => import('../ui/dom.js').Child} render
  */
-export async function live({ session, signal }, path, render) {
+export function live({ session, signal }, path, render) {
+  return polled(signal, () => session.store('overview', { target: `/v1/overview${path}` }), render);
+}
+
+/**
+ * Shows an answer, and asks again while the page is visible and the answer is not final.
+ * @template T
+ * @param {AbortSignal} signal
+ * @param {() => Promise<T>} ask
+ * @param {(answer: T) => import('../ui/dom.js').Child} render
+ * @param {(answer: T) => boolean} [isFinal]
+ */
+export async function polled(signal, ask, render, isFinal = () => false) {
   const problem = h('div');
   const body = h('div', { class: 'stack' });
   let drawn = '';
+  let final = false;
   async function refresh() {
-    const answer = await session.store('overview', { target: `/v1/overview${path}` });
+    const answer = await ask();
     const state = JSON.stringify([answer, Math.floor(Date.now() / 60_000)]);
     if (state !== drawn && (!drawn || getSelection()?.isCollapsed)) {
       keepingFocus(() => fill(body, render(answer)));
       drawn = state;
+      final = isFinal(answer);
     }
     fill(problem);
   }
   async function repeat() {
-    if (signal.aborted) return;
+    if (signal.aborted || final) return;
     if (!document.hidden) await refresh().catch((error) => fill(problem, staleNotice(error)));
     setTimeout(repeat, EVERY_MS);
   }

@@ -7,6 +7,8 @@ import { inboxPage } from './inbox.js';
 import { requestsPage, timelinePage } from './requests.js';
 import { ringPage } from './ring.js';
 import { sheetPage } from './sheet.js';
+import { signPage } from './sign.js';
+import { signaturePage } from './signature.js';
 
 /** @typedef {import('../ui/router.js').Visit<import('../core/session.js').Session>} Visit */
 
@@ -14,6 +16,8 @@ import { sheetPage } from './sheet.js';
 export const routes = [
   { path: 'inbox', title: 'Inbox', icon: 'inbox', approvers: true, render: inboxPage },
   { path: 'request', title: 'Request', parent: 'inbox', approvers: true, render: sheetPage },
+  { path: 'sign', title: 'Sign a file', icon: 'pen', approvers: true, render: signPage },
+  { path: 'signature', title: 'Signature', parent: 'sign', approvers: true, render: signaturePage },
   { path: 'delegations', title: 'Delegations', icon: 'people', approvers: true, render: delegationsPage },
   { path: 'ring', title: 'Ring', icon: 'ring', render: ringPage },
   { path: 'requests', title: 'Requests', icon: 'list', render: requestsPage },

@@ -10,6 +10,7 @@ const ICONS = {
   logo: 'M17.5 7.5a7 7 0 1 0 .5 8.2M9 12l2.5 2.5L19 10',
   inbox: 'M3 13l3-8h12l3 8v6H3zm0 0h5l1 3h6l1-3h5',
   ring: `${CIRCLE}m0 6a3 3 0 1 0 0 6 3 3 0 0 0 0-6m0-6v6m2.6 4.5 5.2 3m-10.4-3-5.2 3`,
+  pen: 'M4 20l1-5L16 4l4 4L9 19zM14 6l4 4m-4 10h6',
   list: 'M9 6h11M9 12h11M9 18h11M4 6h1m-1 6h1m-1 6h1',
   chart: 'M4 4v16h16M8 15l4-5 3 3 5-6',
   clock: `${CIRCLE}m0 4v5l3 2`,

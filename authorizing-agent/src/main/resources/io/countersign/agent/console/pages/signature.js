@@ -1,0 +1,72 @@
+// One of a person's own requests: its progress, and then its signature as a download.
+import { cancel, fileName, formatOf, showOwn, signatureFile, sourceOf } from '../core/requesting.js';
+import { h, safeText, time } from '../ui/dom.js';
+import { button, card, dialog, facts, field, form, notice, pageHead } from '../ui/parts.js';
+import { polled } from './live.js';
+import { approvals, isOver, stateBadge } from './progress.js';
+
+/** @import {Own, Source} from '../core/requesting.js' */
+/** @import {Visit} from './routes.js' */
+
+/** By request id, until the page is closed. Without its entry, CMS needs the files again. @type {Map<string, Source>} */
+export const sources = new Map();
+
+/** Makes a bar that shows while a large file is hashed. @param {AbortSignal} signal */
+export function hashProgress(signal) {
+  const bar = h('progress', { hidden: true, 'aria-label': 'Hashing' });
+  /** @param {number} value */
+  const onProgress = (value) => Object.assign(bar, { value, hidden: value >= 1 });
+  return { bar, onProgress, signal };
+}
+
+/** @param {Visit} visit */
+export function signaturePage(visit) {
+  const [requester, id] = visit.params;
+  return polled(visit.signal, () => showOwn(visit.session, requester, id), (own) => {
+    const { request } = own.signed;
+    return [
+      pageHead(safeText(fileName(request)), stateBadge(own.view)),
+      own.view.signature ? download(visit, own) : unsigned(visit, own),
+      card('Request', facts([
+        ['Format', formatOf(request).title], ['Key', `${request.key}, ${request.alg}`],
+        request.note && ['Your note', safeText(request.note)],
+        ['Asked', [time(request.notBefore), `, as ${request.requester}`]],
+      ]), h('a', { href: `#/timeline/${id}` }, 'See who has decided')),
+    ];
+  }, (own) => isOver(own.view));
+}
+
+/** @param {Visit} visit @param {Own} own */
+function unsigned({ session, reload }, { signed, view }) {
+  if (isOver(view)) return notice('bad', 'This file was not signed', safeText(view.reason));
+  const confirm = () => dialog({
+    title: 'Withdraw this request?', body: h('p', {}, 'A new request needs new approvals.'),
+    confirm: 'Withdraw', danger: true, action: () => cancel(session, signed),
+  });
+  return card('Not signed yet', approvals(view),
+    view.people.declined.filter((one) => one.lasting).map((one) => notice('warn', safeText(`${one.agent} refused`), safeText(one.reason))),
+    h('p', {}, safeText(view.missing.replace(/^people [^;]*; waits/, 'It waits'))),
+    h('p', { class: 'muted' }, 'The request expires ', time(view.notAfter), '. You can sign out, and find it later under Sign a file.'),
+    h('div', { class: 'row' }, button('Withdraw the request', async () => (await confirm()) && reload())));
+}
+
+/** @param {Visit} visit @param {Own} own */
+function download({ session, signal }, own) {
+  const { id, request } = own.signed;
+  const file = h('input', { type: 'file', required: true });
+  const certificate = h('input', { type: 'file', required: true });
+  const progress = hashProgress(signal);
+
+  async function save() {
+    const source = file.files?.length ? await sourceOf(file.files[0], certificate.files?.[0], request.alg, progress) : sources.get(id);
+    const result = await signatureFile(session, own, source);
+    const link = Object.assign(h('a'), { href: URL.createObjectURL(result), download: result.name });
+    signal.addEventListener('abort', () => URL.revokeObjectURL(link.href));
+    link.click();
+  }
+
+  return card('The signature is ready', form('Download the signature', save, formatOf(request).name === 'cms' && !sources.has(id) && [
+    h('p', {}, "A CMS signature holds the file's digest and the certificate. Choose both again."),
+    field('File', file), field('Certificate', certificate), progress.bar,
+  ]));
+}
