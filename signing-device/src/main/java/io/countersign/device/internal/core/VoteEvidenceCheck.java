@@ -4,6 +4,7 @@ import io.countersign.device.internal.ledger.VoteEvidence;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.CardRequests;
 import io.countersign.protocol.evidence.internal.Quorum;
@@ -35,7 +36,7 @@ final class VoteEvidenceCheck {
    *     Quorum#requireEntitled}, those of {@link Acting#requireAllowed}, {@code quorum:changed}
    */
   void requireAllowed(VoteEvidence evidence, SigningRequest asked) {
-    requireRequester(evidence, asked);
+    evidence.job().ifPresentOrElse(this::requireJob, () -> requireRequester(evidence, asked));
     Quorum quorum =
         evidence
             .mandate()
@@ -76,6 +77,14 @@ final class VoteEvidenceCheck {
           Code.EXPIRED,
           "request:rights",
           "the requester " + name + " may no longer use key " + asked.key());
+    }
+  }
+
+  private void requireJob(SignedRequest signed) {
+    try {
+      signed.requireRequesterIn(ring);
+    } catch (EvidenceException e) {
+      throw new RefusalException(Code.EXPIRED, e.check(), String.valueOf(e.getMessage()));
     }
   }
 

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
@@ -21,13 +22,15 @@ import java.util.OptionalInt;
  * @param until earliest expiry of the approvals, or that of the request if it takes none, in epoch
  *     seconds
  * @param mandate the batch or grant that they approved, if not the request itself
+ * @param job the whole request if a CI job signed it, because no serial describes its token
  */
 public record VoteEvidence(
     String requesterSerial,
     List<Approver> approvers,
     boolean chain,
     long until,
-    Optional<Parent> mandate) {
+    Optional<Parent> mandate,
+    Optional<SignedRequest> job) {
   public VoteEvidence {
     approvers = List.copyOf(approvers);
   }
@@ -73,7 +76,8 @@ public record VoteEvidence(
             .mapToLong(one -> one.approval().expires())
             .min()
             .orElse(request.request().notAfter()),
-        slot.map(one -> new Parent(one.mandate().id(), one.mandate().request(), one.number())));
+        slot.map(one -> new Parent(one.mandate().id(), one.mandate().request(), one.number())),
+        Optional.of(request).filter(signed -> JobRequests.isSignedByJob(signed.jws())));
   }
 
   private static Approver approver(SignedApproval signed) {
