@@ -17,6 +17,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -151,6 +152,20 @@ class ApproverNotifierTest {
             " https://console.example.org/#/request/" + ID + "\r\n",
             "countersign inbox " + ID)
         .doesNotContain("localhost");
+  }
+
+  @Test
+  void namesTheJobThatAsks() throws Exception {
+    Instant now = Instant.parse("2030-01-01T00:00:00Z");
+    SignedRequest signed =
+        new MockIssuer().job(RING.ring(), now, Map.of()).request(new byte[1], now);
+    var request = new AnnouncedRequest(RING.ring(), signed, Optional.empty(), REQUEST.crl());
+
+    notifier.unsent(configureMail("none"), request, FIRST).get(0).delivery().attempt();
+
+    assertThat((String) smtp.getReceivedMessages()[0].getContent())
+        .containsSubsequence(
+            "CI repository: acme/app", "CI branch: main", "CI commit: " + MockIssuer.COMMIT);
   }
 
   @Test
