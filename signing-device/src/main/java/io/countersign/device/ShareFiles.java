@@ -5,6 +5,7 @@ import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.evidence.internal.LocalizedNames;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
@@ -142,7 +143,7 @@ final class ShareFiles {
   /** Creates the directory durably with mode 0700, unless it exists. */
   void createFolder() throws IOException {
     if (!Files.isDirectory(folder)) {
-      Files.createDirectory(folder, DurableFiles.PRIVATE_DIRECTORY);
+      Files.createDirectory(folder, FileAccess.privateDirectory(folder));
       DurableFiles.syncDirectory(folder.resolve(".."));
     }
   }

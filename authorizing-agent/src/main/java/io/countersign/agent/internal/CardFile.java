@@ -2,6 +2,7 @@ package io.countersign.agent.internal;
 
 import io.countersign.agent.CardException;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.io.KeyStores;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.ByteArrayInputStream;
@@ -177,7 +178,7 @@ public final class CardFile {
           FileChannel.open(
               file,
               Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-              DurableFiles.PRIVATE_FILE)) {
+              FileAccess.privateFile(file))) {
         created = true;
         DurableFiles.writeAndSync(channel, bytes);
       }

@@ -7,6 +7,7 @@ import io.countersign.agent.PinFile;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.CharBuffer;
@@ -91,7 +92,7 @@ record FileLocation(Path path, SealedCard.Cost cost) implements CardLocation {
 
   /** Uses a temporary name of its own, because {@code NAME.new} may be the user's next card. */
   private static void replace(Path file, byte[] content) throws IOException {
-    Path temporary = Files.createTempFile(file.resolveSibling(""), ".countersign-", ".tmp");
+    Path temporary = FileAccess.temporaryFile(file.resolveSibling(""));
     try {
       DurableFiles.replace(temporary, content);
       DurableFiles.move(temporary, file);

@@ -1,23 +1,16 @@
 package io.countersign.agent.internal;
 
 import io.countersign.agent.CardException;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.EnumSet;
-import java.util.Set;
+import java.util.Optional;
 
 /** Checks that only its owner can access a secret file. */
 public final class OwnerOnly {
-  private static final Set<PosixFilePermission> OWNERS =
-      EnumSet.of(
-          PosixFilePermission.OWNER_READ,
-          PosixFilePermission.OWNER_WRITE,
-          PosixFilePermission.OWNER_EXECUTE);
 
   private OwnerOnly() {}
 
@@ -30,20 +23,17 @@ public final class OwnerOnly {
     if (!Files.exists(file) || Files.isDirectory(file)) {
       throw new CardException(what + " " + file + " is missing: check the path");
     }
-    PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-    if (view == null) {
+    if (!FileAccess.usesAcls(file)
+        && Files.getFileAttributeView(file, PosixFileAttributeView.class) == null) {
       return;
     }
     try {
-      Set<PosixFilePermission> permissions = view.readAttributes().permissions();
-      if (!OWNERS.containsAll(permissions)) {
+      Optional<FileAccess.Exposure> exposure = FileAccess.accessByOthers(file);
+      if (exposure.isPresent()) {
+        String remedy = FileAccess.usesAcls(file) ? exposure.get().remedy() : "set mode 0600";
         throw new CardException(
-            what
-                + " "
-                + file
-                + " has mode "
-                + PosixFilePermissions.toString(permissions)
-                + ", so others may use it: set mode 0600");
+            "%s %s has %s, so others may use it: %s"
+                .formatted(what, file, exposure.get().state(), remedy));
       }
     } catch (IOException e) {
       throw new CardException(what + " " + file + " cannot be read: " + Causes.of(e), e);

@@ -1,6 +1,7 @@
 package io.countersign.coordinator.journal;
 
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.log.FolderLock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -62,7 +63,7 @@ public final class FileJournalStore implements JournalStore {
    */
   public static FileJournalStore open(Path folder) throws IOException {
     if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
-      Files.createDirectory(folder, DurableFiles.PRIVATE_DIRECTORY);
+      Files.createDirectory(folder, FileAccess.privateDirectory(folder));
       DurableFiles.syncParent(folder);
     }
     if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
@@ -84,7 +85,7 @@ public final class FileJournalStore implements JournalStore {
                   StandardOpenOption.READ,
                   StandardOpenOption.WRITE,
                   LinkOption.NOFOLLOW_LINKS),
-              DurableFiles.PRIVATE_FILE);
+              FileAccess.privateFile(file));
       opened = true;
       return new FileJournalStore(folder, lock, tail);
     } finally {
@@ -136,7 +137,7 @@ public final class FileJournalStore implements JournalStore {
         FileChannel.open(
             copy,
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            DurableFiles.PRIVATE_FILE)) {
+            FileAccess.privateFile(copy))) {
       for (long at = cut; at < tail.size(); ) {
         at += tail.transferTo(at, tail.size() - at, to);
       }
@@ -188,7 +189,7 @@ public final class FileJournalStore implements JournalStore {
                     StandardOpenOption.CREATE_NEW,
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE),
-                DurableFiles.PRIVATE_FILE)));
+                FileAccess.privateFile(next))));
   }
 
   private final class Next implements Successor {

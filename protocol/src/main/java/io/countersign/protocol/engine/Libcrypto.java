@@ -20,6 +20,8 @@ final class Libcrypto {
   private static final String PROPERTY = "countersign.libcrypto";
   private static final List<String> LINUX =
       List.of("libcrypto.so.3", "libcrypto.so.4", "libcrypto.so");
+
+  /** Only versioned names: macOS aborts a process that loads its own libcrypto.dylib. */
   private static final List<String> MACOS =
       List.of(
           "libcrypto.3.dylib",
@@ -80,6 +82,9 @@ final class Libcrypto {
 
   private static Loaded load() {
     try {
+      if (Platform.isWindows()) {
+        return new Loaded(null, "libcrypto is not used on Windows");
+      }
       if (Native.POINTER_SIZE != Long.BYTES) {
         return new Loaded(null, "libcrypto is used on 64-bit hosts only, this one has 32 bits");
       }

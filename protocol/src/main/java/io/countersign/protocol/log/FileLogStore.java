@@ -1,6 +1,7 @@
 package io.countersign.protocol.log;
 
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -53,7 +54,7 @@ public final class FileLogStore implements LogStore {
   /** Creates the directory with mode 0700 if it is missing. Its parent must exist. */
   public static void createFolder(Path folder) throws IOException {
     if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
-      Files.createDirectory(folder, DurableFiles.PRIVATE_DIRECTORY);
+      Files.createDirectory(folder, FileAccess.privateDirectory(folder));
       DurableFiles.syncParent(folder);
     }
   }
@@ -131,7 +132,7 @@ public final class FileLogStore implements LogStore {
         FileChannel.open(
             file(segment),
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
-            DurableFiles.PRIVATE_FILE);
+            FileAccess.privateFile(file(segment)));
     tail = created;
     if (created.size() != 0) {
       throw LogDamaged.at(name(segment), 0, "the file for a new segment exists and is not empty");
@@ -168,7 +169,7 @@ public final class FileLogStore implements LogStore {
             FileChannel.open(
                 copy,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                DurableFiles.PRIVATE_FILE)) {
+                FileAccess.privateFile(copy))) {
       for (long at = cut; at < from.size(); ) {
         at += from.transferTo(at, from.size() - at, to);
       }

@@ -1,7 +1,7 @@
 package io.countersign.protocol.log;
 
 import io.countersign.protocol.internal.io.ChannelScope;
-import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,7 +44,7 @@ public final class FolderLock implements Closeable {
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 LinkOption.NOFOLLOW_LINKS),
-            DurableFiles.PRIVATE_FILE);
+            FileAccess.privateFile(file));
     boolean locked = false;
     try {
       if (tryLock(channel) == null) {

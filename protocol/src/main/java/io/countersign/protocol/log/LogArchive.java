@@ -1,6 +1,7 @@
 package io.countersign.protocol.log;
 
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.log.LogVerification.Damaged;
 import io.countersign.protocol.log.LogVerification.Result;
 import io.countersign.protocol.log.LogVerification.Sound;
@@ -141,7 +142,7 @@ public final class LogArchive {
   private static void mark(Path folder, int segment) throws IOException {
     int was = marked(folder);
     if (was == 0) {
-      Files.createFile(markOf(folder, segment), DurableFiles.PRIVATE_FILE);
+      Files.createFile(markOf(folder, segment), FileAccess.privateFile(folder));
     } else if (was < segment) {
       Files.move(markOf(folder, was), markOf(folder, segment), StandardCopyOption.ATOMIC_MOVE);
     }

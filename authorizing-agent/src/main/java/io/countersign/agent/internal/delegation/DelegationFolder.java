@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -155,7 +156,7 @@ final class DelegationFolder {
   private void write(Path file, Object value) {
     try {
       if (!Files.isDirectory(folder)) {
-        Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
+        Files.createDirectories(folder, FileAccess.privateDirectory(folder));
         DurableFiles.syncParent(folder);
       }
       DurableFiles.replace(file, Json.write(value));

@@ -3,6 +3,7 @@ package io.countersign.agent.internal.folder;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -89,7 +90,7 @@ public final class PrivateFolder {
     return io(
         () -> {
           if (!Files.isDirectory(folder)) {
-            Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
+            Files.createDirectories(folder, FileAccess.privateDirectory(folder));
             DurableFiles.syncParent(folder);
           }
           return folder.resolve(file);

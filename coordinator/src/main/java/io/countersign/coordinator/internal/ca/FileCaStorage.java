@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.ca;
 
 import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -68,7 +69,7 @@ final class FileCaStorage implements CaStorage {
   @Override
   public void write(String folder, String name, byte[] value) throws IOException {
     Path directory = root.resolve(folder);
-    Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
+    Files.createDirectories(directory, FileAccess.privateDirectory(directory));
     // Every time: a crash may have come between creating a directory and syncing its name.
     DurableFiles.syncParent(root);
     DurableFiles.syncParent(directory);

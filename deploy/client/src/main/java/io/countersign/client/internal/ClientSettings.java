@@ -3,11 +3,10 @@ package io.countersign.client.internal;
 import com.typesafe.config.Config;
 import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.deploy.config.internal.StateFile;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -45,12 +44,13 @@ public record ClientSettings(
     try {
       ClientSettings settings = of(config, file.toAbsolutePath().normalize().resolveSibling(""));
       for (Path trusted : List.of(file, settings.firstRecord)) {
-        requireMode(trusted, "....-..-.", "writable", "go-w");
+        refuse(trusted, "writable", FileAccess.writingByOthers(trusted));
       }
       for (Path secret :
           List.of(settings.identityKey, settings.keystore, settings.passphraseFile)) {
-        requireMode(secret, "...------", "accessible", "600");
-        requireMode(secret.resolveSibling(""), "...------", "accessible", "700");
+        for (Path path : List.of(secret, secret.resolveSibling(""))) {
+          refuse(path, "accessible", FileAccess.accessByOthers(path));
+        }
       }
       return settings;
     } catch (com.typesafe.config.ConfigException | IllegalArgumentException e) {
@@ -92,11 +92,10 @@ public record ClientSettings(
         : Optional.empty();
   }
 
-  private static void requireMode(Path path, String pattern, String fault, String mode)
+  private static void refuse(Path path, String fault, Optional<FileAccess.Exposure> exposure)
       throws IOException {
-    if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(path)).matches(pattern)) {
-      throw new IOException(
-          path + " is " + fault + " by other users: run chmod " + mode + " on it");
+    if (exposure.isPresent()) {
+      throw new IOException(path + " is " + fault + " by other users: " + exposure.get().remedy());
     }
   }
 }

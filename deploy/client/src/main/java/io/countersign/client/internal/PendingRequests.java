@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.MandateEnd;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.oidc.JobCredential;
 import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -137,7 +138,7 @@ public final class PendingRequests {
       Path file, Predicate<SigningRequest> fits, Supplier<SignedRequest> create)
       throws IOException {
     synchronized (IN_THIS_PROCESS) {
-      Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
+      Files.createDirectories(directory, FileAccess.privateDirectory(directory));
       try (FileChannel lock =
           FileChannel.open(
               directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

@@ -1,13 +1,13 @@
 package io.countersign.client.internal;
 
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * A temporary file that becomes a public file in one step, once it is complete. Closing it removes
@@ -25,7 +25,7 @@ public final class StagedFile implements AutoCloseable {
 
   public static StagedFile beside(Path target) throws IOException {
     Path folder = target.toAbsolutePath().resolveSibling("");
-    return new StagedFile(target, Files.createTempFile(folder, ".countersign-", ".tmp"));
+    return new StagedFile(target, FileAccess.temporaryFile(folder));
   }
 
   /** Returns the file to write to. */
@@ -56,8 +56,8 @@ public final class StagedFile implements AutoCloseable {
     try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
-    if (!secret && Files.getFileStore(temporary).supportsFileAttributeView("posix")) {
-      Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
+    if (!secret) {
+      FileAccess.publish(temporary);
     }
   }
 

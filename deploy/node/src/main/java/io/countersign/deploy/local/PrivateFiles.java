@@ -1,6 +1,7 @@
 package io.countersign.deploy.local;
 
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -20,12 +21,12 @@ public final class PrivateFiles {
 
   /** Creates a directory and any missing parents. */
   public static Path folder(Path folder) throws IOException {
-    return Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
+    return Files.createDirectories(folder, FileAccess.privateDirectory(folder));
   }
 
   /** Creates a uniquely named directory in {@code parent}. */
   public static Path temporary(Path parent, String prefix) throws IOException {
-    return Files.createTempDirectory(parent, prefix, DurableFiles.PRIVATE_DIRECTORY);
+    return Files.createTempDirectory(parent, prefix, FileAccess.privateDirectory(parent));
   }
 
   /**
@@ -46,7 +47,7 @@ public final class PrivateFiles {
     return FileChannel.open(
         file,
         Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-        DurableFiles.PRIVATE_FILE);
+        FileAccess.privateFile(file));
   }
 
   /** Replaces a file atomically and durably. Concurrent callers must hold a lock. */

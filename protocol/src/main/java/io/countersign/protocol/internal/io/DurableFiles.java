@@ -7,25 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
  * Crash-safe writes of files that are private to their owner from the moment of creation.
  *
- * <p>Uses only the file system of the given path, which must accept POSIX permissions. Content is
- * passed to the channel without a copy; the caller wipes a secret array afterwards.
+ * <p>Uses only the file system of the given path. Content is passed to the channel without a copy;
+ * the caller wipes a secret array afterwards.
  */
 public final class DurableFiles {
-  /** Mode 0600, for creating a file. */
-  public static final FileAttribute<?> PRIVATE_FILE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-
-  /** Mode 0700, for creating a directory. */
-  public static final FileAttribute<?> PRIVATE_DIRECTORY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-
   private DurableFiles() {}
 
   /**
@@ -37,7 +27,9 @@ public final class DurableFiles {
   public static void create(Path file, byte[] content) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
-            file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), PRIVATE_FILE)) {
+            file,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            FileAccess.privateFile(file))) {
       writeAndSync(channel, content);
     }
   }
@@ -70,6 +62,9 @@ public final class DurableFiles {
 
   /** Syncs a directory, so that names created, renamed or deleted in it survive a crash. */
   public static void syncDirectory(Path directory) throws IOException {
+    if (FileAccess.usesAcls(directory)) {
+      return; // Java cannot open a directory on Windows.
+    }
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }

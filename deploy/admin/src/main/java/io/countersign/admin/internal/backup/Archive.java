@@ -2,7 +2,7 @@ package io.countersign.admin.internal.backup;
 
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -75,7 +75,7 @@ final class Archive {
           FileChannel.open(
               target,
               Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-              DurableFiles.PRIVATE_FILE)) {
+              FileAccess.privateFile(target))) {
         content.transferTo(Channels.newOutputStream(file));
         file.force(true);
       }

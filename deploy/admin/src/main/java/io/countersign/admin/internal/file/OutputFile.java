@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -260,7 +260,7 @@ public final class OutputFile {
    * @param equivalent as for {@link #requireReplaceable}
    */
   public void write(Octets result, Predicate<Octets> equivalent) throws InterruptedException {
-    write(result, equivalent, "rw-r--r--");
+    write(result, equivalent, /* secret= */ false);
   }
 
   /** Fills a temporary file with a result. */
@@ -295,7 +295,7 @@ public final class OutputFile {
       }
       return;
     }
-    Path temporary = Files.createTempFile("countersign-", ".tmp");
+    Path temporary = FileAccess.temporaryFile(stagingFolder());
     try {
       producer.writeTo(temporary);
       stream(temporary);
@@ -322,10 +322,10 @@ public final class OutputFile {
 
   /** Writes a result that only its owner may read. */
   public void writePrivately(Octets result) throws InterruptedException {
-    write(result, content -> false, "rw-------");
+    write(result, content -> false, /* secret= */ true);
   }
 
-  private void write(Octets result, Predicate<Octets> equivalent, String permissions)
+  private void write(Octets result, Predicate<Octets> equivalent, boolean secret)
       throws InterruptedException {
     try {
       if (isStandardOutput()) {
@@ -335,21 +335,21 @@ public final class OutputFile {
       } else if (existing == Existing.REPLACE
           || !content(result.length() + 1).equals(Optional.of(result))) {
         requireReplaceable(equivalent);
-        replace(result, permissions);
+        replace(result, secret);
       }
     } catch (IOException e) {
       throw unwritable(name, reason(e));
     }
   }
 
-  private void replace(Octets result, String permissions) throws IOException {
+  private void replace(Octets result, boolean secret) throws IOException {
     Path temporary = temporary();
     try {
       try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
         DurableFiles.writeAndSync(channel, result.toByteArray());
       }
-      if (Files.getFileStore(temporary).supportsFileAttributeView("posix")) {
-        Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(permissions));
+      if (!secret) {
+        FileAccess.publish(temporary);
       }
       Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
     } finally {
@@ -367,7 +367,7 @@ public final class OutputFile {
   }
 
   private Path temporary() throws IOException {
-    return Files.createTempFile(folder(), ".countersign-", ".tmp");
+    return FileAccess.temporaryFile(folder());
   }
 
   private static AdminException unwritable(String name, String reason) {

@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.file;
 
 import io.countersign.admin.AdminException;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -73,6 +74,9 @@ public final class Streams {
    * Returns true for every character device except {@code /dev/null}, and if the type is unknown.
    */
   public static boolean mayBeTerminal(Path path) {
+    if (FileAccess.usesAcls(path)) {
+      return true;
+    }
     try {
       int mode = (Integer) Files.getAttribute(path, "unix:mode");
       return (mode & FILE_TYPE) == CHARACTER_DEVICE && !Files.isSameFile(path, NULL_DEVICE);

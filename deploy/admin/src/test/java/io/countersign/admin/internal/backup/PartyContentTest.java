@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ class PartyContentTest {
   @Test
   void aBackupHasAccountsAfterTheLogButNoHeldKeysOrInvitations() throws IOException {
     for (String name : List.of("log", "vault", "web")) {
-      Files.createDirectory(folder.resolve(name), DurableFiles.PRIVATE_DIRECTORY);
+      Files.createDirectory(folder.resolve(name), FileAccess.privateDirectory(folder));
     }
     for (String name :
         List.of(

@@ -1,6 +1,6 @@
 package io.countersign.client.internal.pkcs11;
 
-import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
@@ -48,7 +48,7 @@ final class PrivateSocket implements AutoCloseable {
     Path directory = path.resolveSibling("");
     boolean created = !Files.exists(directory, LinkOption.NOFOLLOW_LINKS);
     if (created) {
-      Files.createDirectory(directory, DurableFiles.PRIVATE_DIRECTORY);
+      Files.createDirectory(directory, FileAccess.privateDirectory(directory));
     }
     UserPrincipal user = requirePrivate(directory);
     removeIfStale(path);

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.LocalizedNames;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -147,10 +148,10 @@ public final class RecordFiles {
    * because another process may be writing the same file.
    */
   public void write(Path file, String line) throws IOException {
-    Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
+    Files.createDirectories(directory, FileAccess.privateDirectory(directory));
     Path temporary =
         Files.createTempFile(
-            directory, file.getFileName() + ".", ".new", DurableFiles.PRIVATE_FILE);
+            directory, file.getFileName() + ".", ".new", FileAccess.privateFile(directory));
     try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
       DurableFiles.writeAndSync(channel, (line + "\n").getBytes(StandardCharsets.US_ASCII));
     }

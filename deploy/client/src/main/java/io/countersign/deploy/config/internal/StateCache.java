@@ -4,7 +4,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingState;
-import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.CodeSource;
 import java.util.Arrays;
 import java.util.Optional;
@@ -93,7 +92,7 @@ public final class StateCache {
     try {
       Path temporary =
           Files.createTempFile(
-              file.resolveSibling(""), "state.cache.", ".new", DurableFiles.PRIVATE_FILE);
+              file.resolveSibling(""), "state.cache.", ".new", FileAccess.privateFile(file));
       try {
         if (!isTrusted(temporary)) {
           return false;
@@ -117,7 +116,7 @@ public final class StateCache {
   private boolean isTrusted(Path path) throws IOException {
     return !Files.isSymbolicLink(path)
         && Files.getOwner(path).equals(Files.getOwner(clientConf))
-        && PosixFilePermissions.toString(Files.getPosixFilePermissions(path)).matches("....-..-.");
+        && FileAccess.writingByOthers(path).isEmpty();
   }
 
   private String header(long sequence, byte[] state) throws IOException {

@@ -14,7 +14,7 @@ import io.countersign.deploy.web.internal.WebCertificate;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.deploy.web.internal.WebServer;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.sealed.SealedException;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -63,7 +63,7 @@ public final class NodeConsole implements AutoCloseable {
     this.keys = keys;
     this.relays = new NodeRelays(ring, keys.tls(), console.api(), clock);
     this.storeRate = new CallRate(STORE_CALLS_PER_SECOND, clock);
-    Files.createDirectories(console.folder(), DurableFiles.PRIVATE_DIRECTORY);
+    Files.createDirectories(console.folder(), FileAccess.privateDirectory(console.folder()));
     this.store =
         new KeyStoreService(
             new KeyStoreService.Parts(

@@ -1,7 +1,7 @@
 package io.countersign.deploy.notify.internal;
 
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -47,7 +47,7 @@ final class Receipts {
     Path file = file(request);
     try {
       if (!Files.exists(file)) {
-        Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
+        Files.createDirectories(folder, FileAccess.privateDirectory(folder));
         deleteExpired();
       }
       Files.write(file, receipts, StandardOpenOption.CREATE, StandardOpenOption.APPEND);

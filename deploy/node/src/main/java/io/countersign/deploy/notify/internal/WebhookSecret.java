@@ -2,6 +2,7 @@ package io.countersign.deploy.notify.internal;
 
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ public final class WebhookSecret {
     if (Files.notExists(file)) {
       byte[] fresh = new byte[BYTES];
       new SecureRandom().nextBytes(fresh);
-      Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
+      Files.createDirectories(folder, FileAccess.privateDirectory(folder));
       String line = PREFIX + Base64.getEncoder().encodeToString(fresh) + "\n";
       DurableFiles.replace(file, line.getBytes(StandardCharsets.UTF_8));
     }

@@ -1,6 +1,6 @@
 package io.countersign.service.internal.http;
 
-import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.service.internal.ServiceException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -50,7 +50,7 @@ final class Spool implements AutoCloseable {
                   StandardOpenOption.READ,
                   StandardOpenOption.WRITE,
                   StandardOpenOption.DELETE_ON_CLOSE),
-              DurableFiles.PRIVATE_FILE);
+              FileAccess.privateFile(folder));
     } catch (IOException | GeneralSecurityException e) {
       throw full(e);
     }

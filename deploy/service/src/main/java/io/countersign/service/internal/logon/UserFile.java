@@ -3,6 +3,7 @@ package io.countersign.service.internal.logon;
 import io.countersign.agent.internal.PinHash;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -143,7 +144,7 @@ public final class UserFile {
         FileChannel.open(
             file.resolveSibling(file.getFileName() + ".lock"),
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-            DurableFiles.PRIVATE_FILE)) {
+            FileAccess.privateFile(file))) {
       FileLock unused = lock.lock(); // Closing the channel releases it.
       SortedMap<String, User> users = read(file);
       boolean result = edit.test(users);

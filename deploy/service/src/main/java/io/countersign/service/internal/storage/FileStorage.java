@@ -3,6 +3,7 @@ package io.countersign.service.internal.storage;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -32,13 +33,13 @@ final class FileStorage implements Storage {
   FileStorage(Path folder) {
     this.folder = folder;
     try {
-      Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
+      Files.createDirectories(folder, FileAccess.privateDirectory(folder));
       DurableFiles.syncParent(folder);
       lock =
           FileChannel.open(
               folder.resolve("lock"),
               Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-              DurableFiles.PRIVATE_FILE);
+              FileAccess.privateFile(folder));
     } catch (IOException e) {
       throw failure(e);
     }

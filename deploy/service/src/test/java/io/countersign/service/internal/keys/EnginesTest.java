@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.config.ConfigBlocks;
-import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.storage.MemoryStorage;
 import io.countersign.service.internal.storage.Storage;
@@ -158,7 +158,7 @@ class EnginesTest {
 
   @Test
   void readsAKeyFileAsPeopleSaveIt(@TempDir Path folder) throws Exception {
-    Path file = Files.createFile(folder.resolve("kek"), DurableFiles.PRIVATE_FILE);
+    Path file = Files.createFile(folder.resolve("kek"), FileAccess.privateFile(folder));
     EngineSettings settings = new EngineSettings.Software("one", file);
     String hex = "ab".repeat(32);
     Files.writeString(file, hex);
@@ -176,7 +176,7 @@ class EnginesTest {
     Function<String, KeySettings> read =
         text -> ConfigBlocks.read("keys", text, folder, KeySettings::read);
     assertThat(read.apply("")).isEqualTo(KeySettings.DEFAULT);
-    Path file = Files.createFile(folder.resolve("f"), DurableFiles.PRIVATE_FILE);
+    Path file = Files.createFile(folder.resolve("f"), FileAccess.privateFile(folder));
     String soft = "{ name = s, kind = software, key-file = f }";
     String hsm = "{ name = h, kind = pkcs11, library = f, token = t, pin-file = f }";
     assertThat(read.apply("engines = [" + soft + "," + hsm + "]").engines())
