@@ -355,6 +355,21 @@
                   <tarLongFileMode>posix</tarLongFileMode>
                 </configuration>
               </execution>
+              <execution>
+                <id>client</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <descriptors>
+                    <descriptor>src/dist/client/assembly.xml</descriptor>
+                  </descriptors>
+                  <finalName>countersign-client-${project.version}</finalName>
+                  <appendAssemblyId>false</appendAssemblyId>
+                  <attach>false</attach>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>

@@ -1,9 +1,18 @@
 # shellcheck shell=bash disable=SC2154
 # After all that, the ring signs the project's own tarball. One approver has a token, and each compares their own copy.
+# The requester and one approver use the client archive.
+unzip -q "$root"/deploy/target/countersign-client-*.zip -d 'client archive'
+client_launcher=$(echo "$PWD/client archive"/*/bin/countersign)
+says 1 'not in the client archive: install' "$client_launcher" up
 cp "$(tarball)" countersign.tar.gz
 id=$(ask sign countersign.tar.gz)
-for name in bo fay; do must at $name approve "$id" --document "$(tarball)" --yes; done
-must cs sign countersign.tar.gz --evidence --wait "$limit"
+must at bo approve "$id" --document "$(tarball)" --yes
+(
+  # shellcheck disable=SC2317 # Called by at.
+  cs() { "$client_launcher" "$@"; }
+  must at fay approve "$id" --document "$(tarball)" --yes
+)
+must "$client_launcher" sign countersign.tar.gz --evidence --wait "$limit"
 verifies countersign.tar.gz
 says 0 'fay (person)' cs verify countersign.tar.gz countersign.tar.gz.sig --evidence countersign.tar.gz.evidence
 for device in cobalt dolomite; do must cs audit verify "$(directory_of $device)"; done

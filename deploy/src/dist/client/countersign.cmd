@@ -1,0 +1,18 @@
+@echo off
+rem The client archive's launcher for Windows.
+setlocal EnableExtensions DisableDelayedExpansion
+
+rem Only PATH is searched, never the current directory.
+set "COUNTERSIGN_JAVA="
+for %%J in (java.exe) do set "COUNTERSIGN_JAVA=%%~$PATH:J"
+if not defined JAVA_HOME goto check
+set "COUNTERSIGN_JAVA=%JAVA_HOME:"=%\bin\java.exe"
+
+:check
+if exist "%COUNTERSIGN_JAVA%" goto run
+echo countersign: java.exe is not found: install Java 17 or later, and point JAVA_HOME at it 1>&2
+exit /b 1
+
+:run
+"%COUNTERSIGN_JAVA%" --enable-native-access=ALL-UNNAMED -Xmx512m -XX:+UseSerialGC -Dcountersign.log=WARN -Dcountersign.log.form=text %COUNTERSIGN_JAVA_OPTS% -cp "%~dp0..\lib\*" io.countersign.deploy.ClientMain %*
+exit /b %ERRORLEVEL%

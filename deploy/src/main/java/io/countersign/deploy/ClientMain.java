@@ -1,0 +1,67 @@
+package io.countersign.deploy;
+
+import java.util.List;
+import java.util.Set;
+
+/** The entry point of the client archive, which lacks the libraries of nodes and servers. */
+final class ClientMain {
+  /** Commands that run or manage nodes, in both spellings. They must stop before they write. */
+  private static final Set<String> NODE_COMMANDS =
+      Set.of(
+          "demo",
+          "up",
+          "down",
+          "doctor",
+          "node",
+          "backup",
+          "restore",
+          "lab",
+          "bench",
+          "drill",
+          "ceremony",
+          "join",
+          "console",
+          "ring create",
+          "ring supervise",
+          "ring ceremony",
+          "ring join",
+          "serve console");
+
+  /** Commands that need POSIX modes, links or sockets. */
+  private static final Set<String> POSIX_COMMANDS =
+      Set.of("install", "fetch", "pkcs11", "release install", "release fetch", "serve pkcs11");
+
+  private ClientMain() {}
+
+  public static void main(String[] arguments) {
+    List<String> line = List.of(arguments);
+    if (isIn(NODE_COMMANDS, line)) {
+      refuse("this command is not in the client archive");
+    } else if (System.getProperty("os.name").startsWith("Windows") && isIn(POSIX_COMMANDS, line)) {
+      refuse("this command does not run on Windows");
+    } else {
+      try {
+        Main.main(arguments);
+      } catch (NoClassDefFoundError e) {
+        refuse(
+            "this command needs a library that is not in the client archive ("
+                + e.getMessage()
+                + ")");
+      }
+    }
+  }
+
+  private static boolean isIn(Set<String> commands, List<String> line) {
+    return (!line.isEmpty() && commands.contains(line.get(0)))
+        || (line.size() > 1 && commands.contains(line.get(0) + " " + line.get(1)));
+  }
+
+  @SuppressWarnings("SystemOut")
+  private static void refuse(String cause) {
+    System.err.println(
+        "countersign: "
+            + cause
+            + ": install countersign.deb or the full tarball on Linux, and run it there");
+    System.exit(1);
+  }
+}
