@@ -24,7 +24,8 @@ class PortableFilesTest {
   private static FileSystem windows() {
     return Jimfs.newFileSystem(
         Configuration.windows().toBuilder()
-            .setAttributeViews("basic", "owner", "dos", "acl")
+            .setAttributeViews("basic", "owner", "dos")
+            .addAttributeProvider(new InitialAcls())
             .build());
   }
 
