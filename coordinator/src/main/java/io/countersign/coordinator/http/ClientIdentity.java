@@ -3,6 +3,7 @@ package io.countersign.coordinator.http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.TlsSessionInfo;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
@@ -21,7 +22,11 @@ final class ClientIdentity {
    * @throws Problem {@code not-a-requester} if the certificate is not that of an active requester
    */
   static String requester(HttpRequest request, Ring ring) {
-    return requireRequester(party(request, ring));
+    String name = requireRequester(party(request, ring));
+    if (JobRequests.identity(ring.policy(), name).isPresent()) {
+      throw Problem.notARequester(name + " asks only with an OIDC token");
+    }
+    return name;
   }
 
   /**

@@ -1,20 +1,25 @@
 package io.countersign.coordinator.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.http.javadsl.model.headers.TlsSessionInfo;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.oidc.JobCall;
 import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestRing;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,5 +93,22 @@ class JobApiTest {
     } finally {
       api.end();
     }
+  }
+
+  @Test
+  void theCertificateInItsPartyEntryIdentifiesNobody() throws Exception {
+    new MockIssuer().register(made, made.ring());
+    Certificate[] chain = {made.ring().party(MockIssuer.REQUESTER).orElseThrow().tls()};
+    SSLSession session =
+        (SSLSession)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {SSLSession.class},
+                (self, method, arguments) -> chain);
+    var request =
+        akka.http.javadsl.model.HttpRequest.GET(SUBMIT).addHeader(TlsSessionInfo.create(session));
+
+    assertThatThrownBy(() -> ClientIdentity.requester(request, made.ring()))
+        .hasMessageContaining("only with an OIDC token");
   }
 }
