@@ -16,7 +16,6 @@ import io.countersign.protocol.internal.oidc.JobCredential;
 import io.countersign.protocol.internal.oidc.JobRequests;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,10 +93,17 @@ public record OidcRequester(
           .ifPresent(old -> required.putAll(old.claims()));
     }
     require(
-        !required.isEmpty()
-            && !(SHARED.contains(issuer) && Collections.disjoint(OWNERS, required.keySet())),
+        !required.isEmpty() && (!SHARED.contains(issuer) || namesOwner(required)),
         "any project of this issuer could ask: name yours with --oidc-claim repository_id=ID (GitHub) or project_id=ID (GitLab)");
     return required;
+  }
+
+  /** A wildcard must follow the owner's whole name, because anyone can register a longer one. */
+  static boolean namesOwner(Map<String, String> required) {
+    return required.entrySet().stream()
+        .filter(claim -> OWNERS.contains(claim.getKey()))
+        .map(Map.Entry::getValue)
+        .anyMatch(value -> !value.endsWith("*") || value.matches("([^/]+/|[^:]+:[^:]+:).*"));
   }
 
   private RingChange change(Ring ring, OidcIdentity identity) {
