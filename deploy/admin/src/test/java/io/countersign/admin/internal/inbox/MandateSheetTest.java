@@ -92,4 +92,21 @@ class MandateSheetTest {
     Files.writeString(Files.createDirectory(folder.resolve("sub")).resolve("b"), "b");
     assertThat(BatchCopies.confirm(batch, folder)).containsExactlyInAnyOrder(0, 1);
   }
+
+  @Test
+  void aNameDoesNotHideAnEntrysKindFromTheHeadline() {
+    Batch.Entry plain = TestMandates.entry("a");
+    Octets bytes = TestMandates.content("b");
+    Batch.Entry other =
+        new Batch.Entry("README", "x509", plain.alg(), bytes.length(), bytes.sha256().hex(), bytes);
+
+    assertThat(List.of(MAKE.batch("a"), MAKE.of(Batch.PURPOSE, Batch.of(List.of(plain, other)))))
+        .map(
+            batch ->
+                MandateReview.of(MADE.ring(), batch, Set.of(), false)
+                    .headline()
+                    .orElseThrow()
+                    .text())
+        .containsExactly("Batch: sign a", "Batch: sign 2 items (Certificate, Document): a, README");
+  }
 }

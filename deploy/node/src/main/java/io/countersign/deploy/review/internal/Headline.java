@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 public record Headline(String kind, String sentence) {
   static final String RING_CHANGE = "Ring change";
   static final String KEY_CHANGE = "Key change";
+  static final String DOCUMENT = "Document";
   static final String CERTIFICATE = "Certificate";
   static final String CRL = "Revocation list";
 
@@ -39,7 +40,7 @@ public record Headline(String kind, String sentence) {
     String sign = "sign " + name(request.name());
     String key = "key " + request.key();
     return switch (RequestKind.of(request)) {
-      case DOCUMENT, CMS -> new Headline("Document", sign);
+      case DOCUMENT, CMS -> new Headline(DOCUMENT, sign);
       case X509 -> new Headline(CERTIFICATE, sign);
       case CRL -> new Headline(CRL, sign);
       case OCSP -> new Headline("OCSP response", sign);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Reviews a batch as its list, and a grant as what it allows. */
 public final class MandateReview {
@@ -53,6 +54,7 @@ public final class MandateReview {
     List<Batch.Entry> entries = ((Batch) mandate.terms()).entries();
     List<String> body = new ArrayList<>();
     List<String> warnings = new ArrayList<>();
+    Set<String> kinds = new TreeSet<>();
     boolean cut = false;
     int unseen = 0;
     for (int slot = 0; slot < entries.size(); slot++) {
@@ -63,6 +65,7 @@ public final class MandateReview {
         body.addAll(lines(slot, entry, content, confirmed.contains(slot)));
         cut |= content.filter(Review::cut).isPresent();
       }
+      kinds.add(content.flatMap(Review::headline).orElseGet(() -> Headline.of(entry)).kind());
       String which = "entry " + (slot + 1);
       warnings.addAll(SafeText.warnings("the name of " + which, entry.name()));
       content.ifPresent(one -> one.warnings().forEach(text -> warnings.add(which + ": " + text)));
@@ -96,7 +99,16 @@ public final class MandateReview {
         List.of(new Review.Item("text", "", String.join("\n", body))),
         cut,
         List.copyOf(warnings),
-        Optional.of(new Headline("Batch", "sign " + Headline.some(names, names.size()))));
+        Optional.of(headline(kinds, names)));
+  }
+
+  /** The requester chooses the names, so the kinds come first unless all entries are documents. */
+  private static Headline headline(Set<String> kinds, List<String> names) {
+    String what =
+        kinds.equals(Set.of(Headline.DOCUMENT))
+            ? ""
+            : Headline.count(names.size(), "item") + " (" + String.join(", ", kinds) + "): ";
+    return new Headline("Batch", "sign " + what + Headline.some(names, names.size()));
   }
 
   /** Only an entry's first row starts at the margin, so no name or content can imitate an entry. */
