@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.options;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.internal.StateFile;
 import io.countersign.deploy.config.internal.TextFile;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -55,9 +57,17 @@ public final class RingPin {
     }
     byte[] content = StateFile.bytes(file);
     if (content.length > 0 && content[0] == '{') {
-      return TrustAnchor.of(RingState.decodeTrusted(content));
+      return ofState(content, Console::say);
     }
     String text = TextFile.line(file, Jws.MAX_CHARS);
     return TrustAnchor.of(Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256());
+  }
+
+  static TrustAnchor ofState(byte[] content, Consumer<String> say) {
+    TrustAnchor state = TrustAnchor.of(RingState.decodeTrusted(content));
+    say.accept(
+        "a state is not signed, and can name any record 0: compare its SHA-256 %s with a value that you trust"
+            .formatted(Octets.of(content).sha256().hex()));
+    return state;
   }
 }
