@@ -3,15 +3,15 @@
 # approves with her adopted PIV token. The evidence names the commit, the note and both of them.
 commit=4b825dc642cb6eb9a060e54bf8d69288fbee4904
 note='Release 2.4'
-python3 "$root/deploy/acceptance/tools/oidc-issuer.py" issuer $commit >issuer.log 2>&1 3>&- &
+node "$web/mock-issuer.js" $commit >issuer.url 2>issuer.log 3>&- &
 mocks=($!)
 node "$web/mock-mail.js" >smtp.port 2>smtp.log 3>&- &
 mocks+=($!)
 trap 'kill "${mocks[@]}"' EXIT
-eventually test -s issuer/url
+eventually test -s issuer.url
 eventually test -s smtp.port
 
-approved member add-requester pipeline --key main --oidc-issuer "$(cat issuer/url)" --oidc-claim repository=acme/app
+approved member add-requester pipeline --key main --oidc-issuer "$(cat issuer.url)" --oidc-claim repository=acme/app
 must cs connection --output job.connection
 cat >"$nodes/hub/notify.conf" <<END
 consoles { console-2 = $(jq .url "$people/yuri.console.json") }
@@ -24,7 +24,7 @@ END
 # job OPTION...: the runner has an empty home, the public connection file and what GitHub Actions gives it.
 job() (
   unset COUNTERSIGN_RING
-  COUNTERSIGN_HOME=$PWD/runner ACTIONS_ID_TOKEN_REQUEST_URL="$(cat issuer/url)/token?v=1" ACTIONS_ID_TOKEN_REQUEST_TOKEN=mock \
+  COUNTERSIGN_HOME=$PWD/runner ACTIONS_ID_TOKEN_REQUEST_URL="$(cat issuer.url)/token?v=1" ACTIONS_ID_TOKEN_REQUEST_TOKEN=mock \
     cs sign app-2.4.txt --key main --connection job.connection --note "$note" --evidence "$@"
 )
 echo 'version 2.4' >app-2.4.txt

@@ -1,0 +1,32 @@
+// An OpenID Connect issuer on loopback, with the token call of GitHub Actions, for a job of acme/app at the given commit. It prints its URL.
+import { Buffer } from 'node:buffer';
+import { generateKeyPairSync, sign } from 'node:crypto';
+import { createServer } from 'node:http';
+import { argv } from 'node:process';
+
+const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
+const job = { sub: 'repo:acme/app:ref:refs/heads/main', repository: 'acme/app', ref: 'refs/heads/main', sha: argv[2], run_id: '1', event_name: 'push' };
+const encode = (part) => Buffer.from(JSON.stringify(part)).toString('base64url');
+let issuer;
+
+function token(aud) {
+  const iat = Math.floor(Date.now() / 1000);
+  const text = [{ alg: 'RS256', kid: 'mock' }, { iss: issuer, aud, iat, exp: iat + 300, ...job }].map(encode).join('.');
+  return `${text}.${sign('sha256', Buffer.from(text), privateKey).toString('base64url')}`;
+}
+
+function answer({ url, headers }) {
+  const { pathname, searchParams } = new URL(url, issuer);
+  if (pathname === '/.well-known/openid-configuration') return { issuer, jwks_uri: `${issuer}/jwks` };
+  if (pathname === '/jwks') return { keys: [{ ...publicKey.export({ format: 'jwk' }), kid: 'mock' }] };
+  if (pathname === '/token' && headers.authorization === 'Bearer mock') return { value: token(searchParams.get('audience')) };
+  return undefined;
+}
+
+const server = createServer((request, response) => {
+  const body = answer(request);
+  response.writeHead(body ? 200 : 403).end(JSON.stringify(body ?? {}));
+}).listen(0, '127.0.0.1', () => {
+  issuer = `http://127.0.0.1:${server.address().port}`;
+  console.log(issuer);
+});
