@@ -39,7 +39,7 @@ WORK=$work LINK=$link NOTE=$note COMMIT=$commit COMMENT='Checked the commit' bro
 says '[45]' 'people 1 of 2' job --wait 0
 absent app-2.4.txt.sig
 says 0 "$note" at dee approve "${link##*/}" --yes
-has said "commit $commit"
+has said "commit $commit" 'event push'
 
 must job --wait "$limit"
 verifies app-2.4.txt

@@ -63,6 +63,7 @@ function factsOf(claims) {
     [ref.startsWith('refs/heads/') ? 'Branch' : kind]: ref.replace(/^refs\/(heads|tags)\//, ''),
     Commit: first('sha'),
     Workflow: first('workflow_ref', 'ci_config_ref_uri'),
+    Event: first('event_name', 'pipeline_source'),
     Run: first('run_id', 'pipeline_id'),
     Actor: first('actor', 'user_login'),
     Issuer: first('iss'),

@@ -146,6 +146,7 @@ public final class TokenClaims {
         ref.replaceFirst("^refs/(heads|tags)/", ""));
     facts.put("commit", text("sha"));
     facts.put("workflow", first("workflow_ref", "ci_config_ref_uri"));
+    facts.put("event", first("event_name", "pipeline_source"));
     facts.put("run", first("run_id", "pipeline_id"));
     facts.put("actor", first("actor", "user_login"));
     facts.put("issuer", text("iss"));
