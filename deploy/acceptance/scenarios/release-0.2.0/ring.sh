@@ -30,3 +30,6 @@ must cs 'do' encrypt "${invoices[@]}" "$work/invoice"
 approved backup amber --custodians ada,bo,cy --need 2 -o "$work/usb"
 approved grant --count 500 --valid 1d
 must cs sign "$work/invoice" --grant --evidence
+
+# This build's client says why the released ring cannot take a note.
+says '[1-9]' 'upgrade first, or leave the note out' "$countersign" sign "$(document)" --note 'Release 2.4' --wait 0
