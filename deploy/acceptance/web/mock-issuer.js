@@ -4,7 +4,8 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 import { createServer } from 'node:http';
 import { argv } from 'node:process';
 
-const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
+const newKey = () => generateKeyPairSync('rsa', { modulusLength: 2048 });
+let key = newKey();
 const job = { sub: 'repo:acme/app:ref:refs/heads/main', repository: 'acme/app', ref: 'refs/heads/main', sha: argv[2], run_id: '1', event_name: 'push' };
 const encode = (part) => Buffer.from(JSON.stringify(part)).toString('base64url');
 let issuer;
@@ -12,15 +13,17 @@ let issuer;
 function token(aud) {
   const iat = Math.floor(Date.now() / 1000);
   const text = [{ alg: 'RS256', kid: 'mock' }, { iss: issuer, aud, iat, exp: iat + 300, ...job }].map(encode).join('.');
-  return `${text}.${sign('sha256', Buffer.from(text), privateKey).toString('base64url')}`;
+  return `${text}.${sign('sha256', Buffer.from(text), key.privateKey).toString('base64url')}`;
 }
 
 function answer({ url, headers }) {
   const { pathname, searchParams } = new URL(url, issuer);
   if (pathname === '/.well-known/openid-configuration') return { issuer, jwks_uri: `${issuer}/jwks` };
-  if (pathname === '/jwks') return { keys: [{ ...publicKey.export({ format: 'jwk' }), kid: 'mock' }] };
+  if (pathname === '/jwks') return { keys: [{ ...key.publicKey.export({ format: 'jwk' }), kid: 'mock' }] };
   if (pathname === '/token' && headers.authorization === 'Bearer mock') return { value: token(searchParams.get('audience')) };
-  return undefined;
+  if (pathname !== '/rotate') return undefined;
+  key = newKey();
+  return {};
 }
 
 const server = createServer((request, response) => {

@@ -41,7 +41,15 @@ absent app-2.4.txt.sig
 says 0 "$note" at dee approve "${link##*/}" --yes
 has said "commit $commit" 'event push'
 
-must job --wait "$limit"
+# A later job gets its token as on GitLab, and pipes it in.
+token() { curl -sSf -H 'Authorization: Bearer mock' "$(cat issuer.url)/token?audience=countersign:$(fingerprint)" | jq -r .value; }
+must job --wait "$limit" --oidc-token-file /dev/stdin < <(token)
 verifies app-2.4.txt
 must cs verify app-2.4.txt app-2.4.txt.sig --evidence app-2.4.txt.evidence
 has said "commit $commit" "note from pipeline: \"$note\"" 'yuri (person' 'dee (person' 'comment from yuri: "Checked the commit"'
+
+# The issuer changes its key.
+says '[012]' 'issuer of pipeline: its published keys are pinned' cs doctor --all
+must curl -sSf "$(cat issuer.url)/rotate"
+says '[012]' 'issuer of pipeline: its keys have changed.*member add-requester pipeline' cs doctor
+says 3 'add-requester' job --force --wait 0

@@ -68,6 +68,7 @@ final class ServiceCheck {
       List<Diagnosis> parts = new ArrayList<>(of(status));
       parts.addAll(custody(api, status, keys.ring()));
       parts.addAll(CaCheck.of(api, keys.ring()));
+      parts.addAll(IssuerCheck.of(keys.ring()));
       Instant soon = clock.instant().plus(SOON);
       for (TokenView token : api.tokens()) {
         Instant end = Instant.ofEpochSecond(token.until());
