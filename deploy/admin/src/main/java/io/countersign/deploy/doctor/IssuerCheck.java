@@ -28,13 +28,16 @@ final class IssuerCheck {
     return parts;
   }
 
-  private static Diagnosis compare(String requester, OidcIdentity identity) throws InterruptedException {
+  private static Diagnosis compare(String requester, OidcIdentity identity)
+      throws InterruptedException {
     String subject = "OIDC issuer of " + requester;
     try {
       if (OidcIssuer.keys(identity.issuer()).equals(identity.keys())) {
         return Diagnosis.good(subject, "its published keys are pinned");
       }
-      return Diagnosis.of(subject, Verdict.NOTE,
+      return Diagnosis.of(
+          subject,
+          Verdict.NOTE,
           "its keys have changed, so jobs may be refused: run 'countersign member add-requester %s --oidc-issuer %s'"
               .formatted(requester, identity.issuer()));
     } catch (IOException | EvidenceException e) {

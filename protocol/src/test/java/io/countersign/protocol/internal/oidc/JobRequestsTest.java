@@ -66,10 +66,37 @@ class JobRequestsTest {
 
   @Test
   void readsTheClaimsOfGitLab() throws Exception {
-    Map<String, String> claims = Map.of("repository", "", "run_id", "", "project_path", "acme/tool", "ref", "v1", "ref_path", "refs/tags/v1",
-        "pipeline_source", "push", "pipeline_id", "7", "user_login", "ada");
+    Map<String, String> claims =
+        Map.of(
+            "repository",
+            "",
+            "run_id",
+            "",
+            "project_path",
+            "acme/tool",
+            "ref",
+            "v1",
+            "ref_path",
+            "refs/tags/v1",
+            "pipeline_source",
+            "push",
+            "pipeline_id",
+            "7",
+            "user_login",
+            "ada");
     assertThat(JobRequests.facts(request(claims)))
-        .containsAllEntriesOf(Map.of("repository", "acme/tool", "tag", "v1", "event", "push", "run", "7", "actor", "ada"));
+        .containsAllEntriesOf(
+            Map.of(
+                "repository",
+                "acme/tool",
+                "tag",
+                "v1",
+                "event",
+                "push",
+                "run",
+                "7",
+                "actor",
+                "ada"));
   }
 
   @Test
