@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -254,7 +255,13 @@ class ConfigurationDiffTest {
             List.of(
                 new AccessPolicy.Machine(
                     "ci", List.of(new MachineRule(one, one, one, one, 1)), "")),
-            List.of(new AccessPolicy.Requester(TestRing.REQUESTER, "", one)),
+            List.of(
+                new AccessPolicy.Requester(
+                    TestRing.REQUESTER,
+                    "",
+                    one,
+                    new OidcIdentity(
+                        "https://ci.example", Map.of("k", "c1"), Map.of("sub", "app")))),
             List.of(
                 new AccessPolicy.Key(
                     key.metadata().name(), Map.of("device-1", 2), false, false, false, false)),
@@ -310,7 +317,9 @@ class ConfigurationDiffTest {
     } else if (value instanceof Long number) {
       found.put(path, number + 1);
     } else if (value instanceof Map<?, ?> map) {
-      found.put(path, Map.of(map.keySet().iterator().next(), 3));
+      Map.Entry<?, ?> first = map.entrySet().iterator().next();
+      found.put(
+          path, Map.of(first.getKey(), first.getValue() instanceof String text ? text + "00" : 3));
     } else if (value instanceof List<?> list) {
       assertThat(list).as("add an example of " + path).isNotEmpty();
       variants(path, list.get(0))
