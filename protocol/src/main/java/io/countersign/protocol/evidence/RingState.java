@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.Versions;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -158,7 +159,7 @@ public final class RingState {
   private static RingPast past(Head head, Lazy<Past> past) {
     return new RingPast(
         Lazy.list(() -> past.get().formerParties().stream().map(RingView::read).toList()),
-        Lazy.map(() -> rekeyed(past.get().keyOwners(), Octets::ofHex)),
+        Lazy.map(() -> rekeyed(past.get().keyOwners(), RingState::octets)),
         Set.copyOf(head.setApart()),
         Lazy.map(() -> rekeyed(past.get().keysAdded(), RingState::modulus)),
         Lazy.map(() -> rekeyed(past.get().keysReshared(), RingState::modulus)),
@@ -189,8 +190,12 @@ public final class RingState {
   private static Map<Family, PublicRecord> sharings(List<PublicRecordEntry> entries) {
     Map<Family, PublicRecord> families = new EnumMap<>(Family.class);
     for (PublicRecordEntry entry : entries) {
-      PublicRecord sharing = entry.toRecord();
-      families.put(sharing.family(), sharing);
+      try {
+        PublicRecord sharing = entry.toRecord();
+        families.put(sharing.family(), sharing);
+      } catch (CheckFailed e) {
+        throw damaged();
+      }
     }
     return families;
   }
@@ -215,8 +220,16 @@ public final class RingState {
     }
   }
 
+  private static Octets octets(String hex) {
+    try {
+      return Octets.ofHex(hex);
+    } catch (IllegalArgumentException e) {
+      throw damaged();
+    }
+  }
+
   private static BigInteger modulus(String hex) {
-    return new BigInteger(1, Octets.ofHex(hex).toByteArray());
+    return new BigInteger(1, octets(hex).toByteArray());
   }
 
   private static Continuity.Holding holding(String text) {
