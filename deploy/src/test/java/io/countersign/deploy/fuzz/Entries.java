@@ -39,6 +39,7 @@ public final class Entries {
     single("shares", ShareFiles::new);
     ALL.put("arguments", Arguments::parts);
     ALL.put("custody", Custodies::parts);
+    ALL.put("identities", Identities::parts);
     ALL.put("journals", Journals::parts);
     ALL.put("key-stores", KeyStores::parts);
     ALL.put("link-suites", Entries::linkSuites);
@@ -47,6 +48,7 @@ public final class Entries {
     ALL.put("records-v3", Records::parts);
     ALL.put("releases", Releases::parts);
     ALL.put("ring-files", RingFiles::parts);
+    ALL.put("ring-states", RingStates::parts);
     ALL.put("service", ServiceInputs::parts);
     ALL.put("signatures", SignatureFiles::parts);
     ALL.put("statements", Statements::parts);
