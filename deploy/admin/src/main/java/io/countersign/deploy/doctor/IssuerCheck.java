@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,6 +16,8 @@ import java.util.List;
  * difference is only a note, since an issuer may publish a key long before it uses it.
  */
 final class IssuerCheck {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
   private IssuerCheck() {}
 
   static List<Diagnosis> of(Ring ring) throws InterruptedException {
@@ -22,17 +25,17 @@ final class IssuerCheck {
     for (AccessPolicy.Requester requester : ring.policy().requesters()) {
       OidcIdentity identity = requester.oidc();
       if (identity != null && !ring.revokes(requester.name())) {
-        parts.add(compare(requester.name(), identity));
+        parts.add(compare(requester.name(), identity, TIMEOUT));
       }
     }
     return parts;
   }
 
-  private static Diagnosis compare(String requester, OidcIdentity identity)
+  static Diagnosis compare(String requester, OidcIdentity identity, Duration timeout)
       throws InterruptedException {
     String subject = "OIDC issuer of " + requester;
     try {
-      if (OidcIssuer.keys(identity.issuer()).equals(identity.keys())) {
+      if (OidcIssuer.keys(identity.issuer(), timeout).equals(identity.keys())) {
         return Diagnosis.good(subject, "its published keys are pinned");
       }
       return Diagnosis.of(

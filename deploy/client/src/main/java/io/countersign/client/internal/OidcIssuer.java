@@ -15,6 +15,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
@@ -29,8 +30,17 @@ public final class OidcIssuer {
 
   /** Fetches an issuer's current keys, by OpenID Connect Discovery. */
   public static Map<String, String> keys(String issuer) throws IOException, InterruptedException {
+    return keys(issuer, CoordinatorConnection.ANSWER);
+  }
+
+  /** Fetches an issuer's current keys, with a timeout for each of the two answers to begin. */
+  public static Map<String, String> keys(String issuer, Duration timeout)
+      throws IOException, InterruptedException {
     JsonNode metadata =
-        json(get(request(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration")));
+        json(
+            get(
+                request(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration")
+                    .timeout(timeout)));
     String named = metadata.path("issuer").asText();
     if (!named.equals(issuer)) {
       throw new IOException(
@@ -40,7 +50,7 @@ public final class OidcIssuer {
     if (issuer.startsWith("https:") && !keys.startsWith("https:")) {
       throw new IOException("the issuer does not offer its keys over HTTPS: use --oidc-keys FILE");
     }
-    return IssuerKeys.read(get(request(keys)));
+    return IssuerKeys.read(get(request(keys).timeout(timeout)));
   }
 
   /** Reads an issuer's keys from a JWK Set. */
