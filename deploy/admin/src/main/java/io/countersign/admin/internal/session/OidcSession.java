@@ -88,7 +88,7 @@ public record OidcSession(RingAccess access, Listener listener) implements Signi
     ConnectionFile file = ConnectionFile.read(connection);
     String text =
         tokenFile.isPresent()
-            ? TextFile.line(tokenFile.get(), 4 * IdToken.MAX_CHARS)
+            ? readToken(tokenFile.get())
             : OidcIssuer.token(environment, JobCredential.audience(file.genesis()));
     IdentitySigner identity = temporaryKey();
     boolean opened = false;
@@ -122,6 +122,10 @@ public record OidcSession(RingAccess access, Listener listener) implements Signi
         identity.close();
       }
     }
+  }
+
+  static String readToken(Path file) throws IOException {
+    return TextFile.line(file, 4 * IdToken.MAX_CHARS);
   }
 
   private static IdentitySigner temporaryKey() {
