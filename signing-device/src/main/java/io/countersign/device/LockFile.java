@@ -6,7 +6,7 @@ import io.countersign.protocol.engine.SessionKey;
 import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.internal.unlock.CapsuleKey;
 import io.countersign.protocol.internal.unlock.SealedBox;
 import io.countersign.protocol.internal.unlock.UnlockGroup;

@@ -3,7 +3,7 @@ package io.countersign.coordinator.http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.TlsSessionInfo;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;

@@ -5,7 +5,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

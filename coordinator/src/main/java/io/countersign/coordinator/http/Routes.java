@@ -39,7 +39,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.internal.oidc.JobCall;
+import io.countersign.protocol.evidence.internal.oidc.JobCall;
 import io.countersign.protocol.internal.sealed.SealedRecipient;
 import java.io.IOException;
 import java.io.InputStream;

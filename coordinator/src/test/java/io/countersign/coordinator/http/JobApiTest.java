@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.http.javadsl.model.headers.TlsSessionInfo;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.internal.oidc.JobCall;
+import io.countersign.protocol.evidence.internal.oidc.JobCall;
 import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestRing;
 import java.lang.reflect.Proxy;

@@ -12,7 +12,7 @@ import io.countersign.admin.internal.policy.MemberRights;
 import io.countersign.client.Outcome;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

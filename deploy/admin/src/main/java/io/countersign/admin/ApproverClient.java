@@ -15,7 +15,7 @@ import io.countersign.client.Outcome;
 import io.countersign.deploy.client.internal.CardConnection;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.protocol.evidence.Dissent;
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PublicKey;

@@ -1,6 +1,6 @@
 package io.countersign.client;
 
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.time.Duration;
 import java.util.Optional;
 

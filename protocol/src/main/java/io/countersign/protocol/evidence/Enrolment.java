@@ -1,6 +1,6 @@
 package io.countersign.protocol.evidence;
 
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.interfaces.RSAPublicKey;

@@ -1,6 +1,6 @@
 package io.countersign.protocol.evidence;
 
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import java.util.List;
 
 /** The payload of record 0 in version 3: the fields of a {@link RingRecord}, and a policy. */

@@ -6,7 +6,7 @@ import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.delegation.Via;
-import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.HashSet;

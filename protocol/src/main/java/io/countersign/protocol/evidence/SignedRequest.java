@@ -3,7 +3,7 @@ package io.countersign.protocol.evidence;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.CardRequests;
 import io.countersign.protocol.evidence.internal.RequesterRights;
-import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 

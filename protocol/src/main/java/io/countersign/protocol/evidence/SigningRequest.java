@@ -1,8 +1,8 @@
 package io.countersign.protocol.evidence;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.MessageDigest;

@@ -6,7 +6,7 @@ import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.evidence.internal.Roster;
 import io.countersign.protocol.evidence.internal.Versions;
-import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

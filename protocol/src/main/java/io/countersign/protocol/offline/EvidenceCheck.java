@@ -9,7 +9,7 @@ import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.SigningModes;
 import io.countersign.protocol.evidence.internal.TrustAnchor;
 import io.countersign.protocol.evidence.internal.Use;
-import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.thresholdrsa.Octets;

@@ -4,7 +4,7 @@ import io.countersign.agent.internal.factor.Passkeys;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.interfaces.RSAPublicKey;
 import java.util.List;

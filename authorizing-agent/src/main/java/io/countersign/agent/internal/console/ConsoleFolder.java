@@ -5,7 +5,7 @@ import io.countersign.agent.internal.factor.Tokens;
 import io.countersign.agent.internal.folder.PrivateFolder;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.evidence.internal.SigningModes;
-import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;

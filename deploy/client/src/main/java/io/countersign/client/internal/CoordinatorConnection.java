@@ -12,7 +12,7 @@ import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.internal.oidc.JobCall;
+import io.countersign.protocol.evidence.internal.oidc.JobCall;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;

@@ -2,7 +2,7 @@ package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpRequest;
 import java.time.Duration;

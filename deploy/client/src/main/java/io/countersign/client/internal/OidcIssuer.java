@@ -5,7 +5,7 @@ import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.internal.oidc.IssuerKeys;
+import io.countersign.protocol.evidence.internal.oidc.IssuerKeys;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.net.URI;

@@ -15,7 +15,7 @@ import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.internal.oidc.JobCredential;
+import io.countersign.protocol.evidence.internal.oidc.JobCredential;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.io.IOException;
 
 /**

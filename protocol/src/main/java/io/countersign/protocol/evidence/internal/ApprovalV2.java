@@ -9,6 +9,8 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.util.Optional;
 
 /**

@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence.internal;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import java.util.Optional;
 
 /**

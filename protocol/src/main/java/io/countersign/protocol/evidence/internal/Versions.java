@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence.internal;
 
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import java.util.Arrays;
 import java.util.OptionalInt;
 

@@ -1,6 +1,6 @@
 package io.countersign.protocol.internal.licence;
 
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import java.time.Duration;
 import java.time.Instant;
 

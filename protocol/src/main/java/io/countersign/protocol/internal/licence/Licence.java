@@ -1,7 +1,7 @@
 package io.countersign.protocol.internal.licence;
 
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import java.time.Instant;
 import java.util.regex.Pattern;
 

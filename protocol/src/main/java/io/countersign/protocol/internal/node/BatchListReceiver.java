@@ -2,7 +2,7 @@ package io.countersign.protocol.internal.node;
 
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.Use;
-import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;

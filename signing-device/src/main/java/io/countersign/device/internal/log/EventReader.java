@@ -16,7 +16,7 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
-import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.internal.x509.RevokedEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.thresholdrsa.HeaderHash;

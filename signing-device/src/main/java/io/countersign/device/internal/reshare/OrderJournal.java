@@ -1,8 +1,8 @@
 package io.countersign.device.internal.reshare;
 
 import io.countersign.device.internal.refusal.RefusalException;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.reshare.internal.ReshareMessage.Acknowledged;
 import io.countersign.protocol.reshare.internal.ReshareMessage.Dealt;
 import io.countersign.protocol.reshare.internal.Run;

@@ -3,7 +3,7 @@ package io.countersign.admin.internal.inbox;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

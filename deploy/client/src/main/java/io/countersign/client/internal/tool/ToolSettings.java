@@ -1,6 +1,6 @@
 package io.countersign.client.internal.tool;
 
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.time.internal.Durations;
 import java.nio.file.Path;
 import java.time.Duration;

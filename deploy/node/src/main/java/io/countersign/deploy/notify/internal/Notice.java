@@ -4,7 +4,7 @@ import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.deploy.review.internal.Headline;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;

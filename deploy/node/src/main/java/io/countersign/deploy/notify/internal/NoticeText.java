@@ -1,6 +1,6 @@
 package io.countersign.deploy.notify.internal;
 
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

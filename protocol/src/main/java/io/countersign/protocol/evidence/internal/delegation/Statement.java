@@ -12,8 +12,8 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.time.Instant;
 import java.util.Set;
 

@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.options;
 
-import io.countersign.protocol.evidence.internal.Remarks;
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -1,6 +1,6 @@
-package io.countersign.protocol.internal.oidc;
+package io.countersign.protocol.evidence.internal.oidc;
 
-import static io.countersign.protocol.internal.oidc.TokenClaims.require;
+import static io.countersign.protocol.evidence.internal.oidc.TokenClaims.require;
 
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
@@ -12,8 +12,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Grant;
-import io.countersign.protocol.internal.unlock.UnlockDocument;
-import io.countersign.protocol.internal.unwrap.UnwrapDocument;
+import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -123,8 +122,8 @@ public final class JobRequests {
     require(
         !Set.of(Purposes.ADMIN, Grant.PURPOSE).contains(request.purpose())
             && !request.key().equals(RingRecord.SWA)
-            && !UnlockDocument.isRequested(request)
-            && !UnwrapDocument.isRequested(request),
+            && RequestKind.of(request) != RequestKind.UNLOCK
+            && RequestKind.of(request) != RequestKind.UNWRAP,
         "oidc:purpose",
         "a job asks only for signatures and batches");
   }

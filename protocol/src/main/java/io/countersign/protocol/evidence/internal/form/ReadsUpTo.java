@@ -1,4 +1,4 @@
-package io.countersign.protocol.evidence.internal;
+package io.countersign.protocol.evidence.internal.form;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

@@ -1,4 +1,4 @@
-package io.countersign.protocol.internal.oidc;
+package io.countersign.protocol.evidence.internal.oidc;
 
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayOutputStream;

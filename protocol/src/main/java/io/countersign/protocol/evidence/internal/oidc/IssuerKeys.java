@@ -1,4 +1,4 @@
-package io.countersign.protocol.internal.oidc;
+package io.countersign.protocol.evidence.internal.oidc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.evidence.EvidenceException;

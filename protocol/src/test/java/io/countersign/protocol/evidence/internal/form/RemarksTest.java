@@ -1,4 +1,4 @@
-package io.countersign.protocol.evidence.internal;
+package io.countersign.protocol.evidence.internal.form;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

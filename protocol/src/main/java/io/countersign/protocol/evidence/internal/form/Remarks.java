@@ -1,4 +1,4 @@
-package io.countersign.protocol.evidence.internal;
+package io.countersign.protocol.evidence.internal.form;
 
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;

@@ -1,4 +1,4 @@
-package io.countersign.protocol.internal.oidc;
+package io.countersign.protocol.evidence.internal.oidc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,6 +1,6 @@
-package io.countersign.protocol.internal.oidc;
+package io.countersign.protocol.evidence.internal.oidc;
 
-import static io.countersign.protocol.internal.oidc.TokenClaims.require;
+import static io.countersign.protocol.evidence.internal.oidc.TokenClaims.require;
 
 import io.countersign.protocol.evidence.OidcIdentity;
 import java.math.BigInteger;
