@@ -40,7 +40,7 @@ class AnnouncerTest implements ApprovalListener {
     wants(0, "ada", "bo");
     announcer.ended(() -> request, "signed");
 
-    for (String expected : List.of("0 [ada, bo]", "0 [ada] anew", "signed")) {
+    for (String expected : List.of("0 [ada, bo]", "0 [ada] new", "signed")) {
       assertThat(calls.poll(30, TimeUnit.SECONDS)).isEqualTo(expected);
     }
     assertThat(announcer.nextReminder()).isEmpty();
@@ -68,7 +68,7 @@ class AnnouncerTest implements ApprovalListener {
     wants(55, "bo", "delegate");
     wants(58, "ada", "bo", "delegate");
 
-    assertThat(calls).containsExactly("2 [bo]", "2 [delegate]", "0 [ada] anew");
+    assertThat(calls).containsExactly("2 [bo]", "2 [delegate]", "0 [ada] new");
   }
 
   @Test
@@ -92,7 +92,7 @@ class AnnouncerTest implements ApprovalListener {
 
   @Override
   public void waiting(AnnouncedRequest request, Announcement call) {
-    calls.add(call.reminder() + " " + call.people().keySet() + (call.mayBeRepeat() ? "" : " anew"));
+    calls.add(call.reminder() + " " + call.people().keySet() + (call.mayBeRepeat() ? "" : " new"));
   }
 
   @Override

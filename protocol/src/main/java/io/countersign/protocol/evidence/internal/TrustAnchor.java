@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a verifier of evidence trusts: the hash of record 0, and perhaps a later state of that ring.
+ * The trust anchor for evidence: the hash of record 0, and perhaps a later state of that ring.
  * Short evidence has {@code after:N:HASH} in place of the records 0 to N, and needs such a state.
  */
 public record TrustAnchor(Octets genesis, Optional<Ring> state) {

@@ -10,7 +10,7 @@ public interface FromDigest extends SignatureFormat {
   Path NO_INPUT = Path.of("");
 
   /**
-   * What the ring must sign.
+   * The input that the ring must sign.
    *
    * @param suffix follows the document's name in the request's name
    * @param afterDocument true if the whole document comes before the bytes
