@@ -28,6 +28,7 @@ import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.protocol.wire.WireException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -43,6 +44,7 @@ import java.util.Set;
  *   FromNet       sender locked out         refuse as busy; probes are still answered
  *   FromNet       piece of a large CRL      keep it, and confirm it
  *   FromNet       batch entry without list  add the list sent earlier, or refuse as busy
+ *   FromNet       a hop from another device queue it if a route admits it: see HopRelay
  *   FromNet       cannot be opened          report it to the core as unreadable
  *   FromNet       next configuration record pass it on, unless one is pending or sender is locked out
  *   RecordJudged                            accept another; an invalid one counts against its sender
@@ -73,6 +75,7 @@ final class DeviceFront {
   private final SenderQuota places;
   private final ContentReceiver largeContent;
   private final BatchListReceiver lists = new BatchListReceiver();
+  private final HopRelay relay;
   private int withCore;
   private boolean recordWithCore;
 
@@ -109,6 +112,8 @@ final class DeviceFront {
     lockOuts.restore(setup.log().lockOuts().senders(), setup.clock().instant(), monotonic());
     this.core = core;
     this.endpoint = endpoint;
+    this.relay =
+        new HopRelay(setup.ring(), (to, reply) -> endpoint.send(to, reply, Subject.of(reply)));
     this.largeContent = new ContentReceiver((to, reply) -> endpoint.send(to, reply, Subject.NONE));
   }
 
@@ -140,10 +145,14 @@ final class DeviceFront {
   }
 
   private static NodeEndpoint endpoint(DeviceSetup setup) {
+    Set<Role> senders = EnumSet.copyOf(ADMITTED);
+    if (setup.ring().messageServerOf(setup.name()).isPresent()) {
+      senders.add(Role.DEVICE);
+    }
     return new NodeEndpoint(
         setup.name(),
         setup.ring(),
-        ADMITTED,
+        senders,
         setup.identity()::sign,
         setup.agreement(),
         setup.clock(),
@@ -176,7 +185,15 @@ final class DeviceFront {
     largeContent.expire(monotonic());
     try {
       EnvelopeOpener.Opened opened = endpoint.open(net.sealed());
-      if (opened.message() instanceof DeviceProtocol.NextRecord next) {
+      if (isDevice(opened.from())) {
+        fromDevice(opened, net.sealed(), now);
+      } else if (opened.message() instanceof DeviceProtocol.RouteHop route) {
+        relay.route(opened.from(), route);
+      } else if (opened.message() instanceof DeviceProtocol.SignHop hop
+          && net.sealed().length() <= HopRelay.BYTES_MAX) {
+        relay.askedByCoordinator(opened.from(), hop);
+        forward(opened.from(), hop, InboundBudget.cost(net.sealed()), now);
+      } else if (opened.message() instanceof DeviceProtocol.NextRecord next) {
         forwardRecord(opened.from(), new CoreMessage.RecordReceived(opened.from(), next.record()));
       } else if (opened.message() instanceof DeviceProtocol.NextRecords range) {
         forwardRecord(opened.from(), new CoreMessage.RecordsReceived(opened.from(), range));
@@ -194,6 +211,25 @@ final class DeviceFront {
       e.sender().ifPresent(sender -> failed(sender, now));
     }
     return Behaviors.same();
+  }
+
+  private boolean isDevice(String sender) {
+    return setup.ring().party(sender).filter(party -> party.role() == Role.DEVICE).isPresent();
+  }
+
+  /** A hop without a route is logged, but is no threat: a restart forgets routes. */
+  private void fromDevice(EnvelopeOpener.Opened opened, SealedEnvelope sealed, Instant now) {
+    String from = opened.from();
+    if (!(opened.message() instanceof DeviceProtocol.SignHop hop)
+        || sealed.length() > HopRelay.BYTES_MAX) {
+      unreadable("envelope:from", from + " is a device, and may send only a hop", now);
+    } else if (relay.admit(from, hop)) {
+      forward(from, hop, InboundBudget.cost(sealed), now);
+    } else {
+      core.tell(
+          new CoreMessage.Happened(
+              new Input.Unreadable("hop:route", "no route admits this hop from " + from, now)));
+    }
   }
 
   /** A queued entry keeps its list in memory, so a list that is added counts as if it was sent. */
@@ -350,7 +386,7 @@ final class DeviceFront {
   }
 
   private void send(String to, DeviceProtocol message) {
-    endpoint.send(to, message, Subject.of(message));
+    relay.answer(to, message);
   }
 
   private Behavior<Message> onStop() {

@@ -7,6 +7,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.device.internal.admission.AdmissionFilter;
+import io.countersign.device.internal.admission.HopRoutes;
 import io.countersign.device.internal.admission.LockOutTracker;
 import io.countersign.device.internal.server.DeviceQueue;
 import io.countersign.device.internal.server.ForwardingCheck;
@@ -18,11 +19,13 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.internal.node.RecordBacklog;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.EnvelopeOpener;
 import io.countersign.protocol.wire.HeadSpeaker;
 import io.countersign.protocol.wire.RecordTaker;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.SealedEnvelope;
+import io.countersign.protocol.wire.SealedEnvelopeSerializer;
 import io.countersign.protocol.wire.ServerProtocol;
 import io.countersign.protocol.wire.ServerProtocol.Pass;
 import io.countersign.protocol.wire.ServerProtocol.Urgency;
@@ -30,6 +33,7 @@ import io.countersign.protocol.wire.Subject;
 import io.countersign.protocol.wire.WireException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,8 @@ import org.jspecify.annotations.Nullable;
  *   FromNet     sender locked out        reply TurnedAway; probes still pass
  *   FromNet     invalid or misaddressed  drop and log it
  *   Answered    reply to a coordinator   log it, then send it
+ *   Answered    hop for the next signer  log it, then send it to that device's message server
+ *   FromNet     hop from another server  as from a coordinator, if a route admits it; no reply
  *   Synced                               forward the messages that waited for this batch (I7)
  *   Unwritable                           halt: forward nothing in either direction
  * </pre>
@@ -69,6 +75,7 @@ public final class MessageServer {
   private final ForwardingCheck check;
   private final RecordTaker records;
   private final RecordBacklog backlog;
+  private final HopRoutes routes = new HopRoutes();
   private boolean linked;
 
   sealed interface Message {}
@@ -129,11 +136,13 @@ public final class MessageServer {
    * {@link DeviceHalted}, to be restarted. It closes link and log when it stops.
    */
   public static Behavior<SealedEnvelope> create(MessageServerSetup setup) {
+    Set<Role> senders = EnumSet.of(Role.MESSAGE_SERVER);
+    senders.addAll(ADMITTED);
     NodeEndpoint endpoint =
         new NodeEndpoint(
             setup.name(),
             setup.ring(),
-            ADMITTED,
+            senders,
             setup.identity()::sign,
             setup.agreement(),
             setup.clock(),
@@ -195,6 +204,18 @@ public final class MessageServer {
 
   private void pass(EnvelopeOpener.Opened opened) {
     String from = opened.from();
+    Ring.Party sender = setup.ring().party(from).orElseThrow();
+    if (sender.role() == Role.MESSAGE_SERVER) {
+      passHop(opened, setup.ring().servedBy(sender).name());
+      return;
+    }
+    if (opened.message() instanceof ServerProtocol.PassRoute routed) {
+      if (pass(from, routed.pass())) {
+        routes.add(from, routed.route());
+        tellState(from);
+      }
+      return;
+    }
     if (opened.message() instanceof ServerProtocol.ServerNextRecord told) {
       take(from, told.record());
       return;
@@ -209,18 +230,42 @@ public final class MessageServer {
               "wire:type", from + " sent a message type that a message server does not accept")
           .sentBy(from);
     }
+    pass(from, message);
+  }
+
+  /** Returns false if the message is turned away. */
+  private boolean pass(String from, Pass message) {
     Duration now = monotonic();
     DeviceQueue.Waiting next = check.read(from, message, now);
     Optional<Refusal> refusal = check.refusal(next, now);
     if (refusal.isPresent()) {
       turnAway(from, message, refusal.get());
-      return;
+      return false;
     }
     line.reserve(next);
     log.passedIn(next, () -> toDevice(next));
     if (next.urgency() == Urgency.PROBE) {
       tellState(from);
     }
+    return true;
+  }
+
+  /** Forwards the previous signer's hop. If it is dropped, the coordinator carries it. */
+  private void passHop(EnvelopeOpener.Opened opened, String signer) {
+    if (!(opened.message() instanceof Pass hop)
+        || hop.urgency() != Urgency.ATTEMPT
+        || hop.envelope().length() > HopRelay.BYTES_MAX
+        || routes.admit(new Subject(hop.request(), hop.attempt()), signer).isEmpty()) {
+      throw new WireException("hop:route", "no route admits this message from " + opened.from());
+    }
+    DeviceQueue.Waiting next = check.read(signer, hop, monotonic());
+    Optional<Refusal> refusal = check.refusal(next, monotonic());
+    if (refusal.isPresent()) {
+      log.refused(refusal.get().check(), refusal.get().detail());
+      return;
+    }
+    line.reserve(next);
+    log.passedIn(next, () -> toDevice(next));
   }
 
   /**
@@ -281,11 +326,19 @@ public final class MessageServer {
           answer.about(),
           answer.sealed(),
           () -> setup.outbox().send(answer.to(), answer.sealed()));
+    } else if (routes.takeNext(answer.about()).filter(answer.to()::equals).isPresent()) {
+      log.passedOut(answer.to(), answer.about(), answer.sealed(), () -> toNextSigner(answer));
     } else {
       log.refused("server:address", device + " answers '" + Name.printable(answer.to()) + "'");
     }
     flush();
     return Behaviors.same();
+  }
+
+  private void toNextSigner(Answered hop) {
+    Octets envelope = Octets.of(new SealedEnvelopeSerializer().toBinary(hop.sealed()));
+    Pass pass = new Pass(hop.about().request(), hop.about().attempt(), Urgency.ATTEMPT, envelope);
+    setup.ring().messageServerOf(hop.to()).ifPresent(server -> endpoint.send(server.name(), pass));
   }
 
   private void flush() {

@@ -34,6 +34,9 @@ class HandlersTest {
             DeviceProtocol.Voted.class,
             DeviceProtocol.PartiallySigned.class,
             DeviceProtocol.HopSigned.class,
+            DeviceProtocol.RouteHop.class, // The front keeps routes.
+            DeviceProtocol.RoutedHop.class,
+            DeviceProtocol.RoutedRefusal.class,
             DeviceProtocol.Proved.class,
             DeviceProtocol.Vetoed.class,
             DeviceProtocol.Revoked.class,

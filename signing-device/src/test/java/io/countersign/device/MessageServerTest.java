@@ -177,6 +177,51 @@ class MessageServerTest {
   }
 
   @Test
+  void aRouteAdmitsOneHopFromThePreviousSignerOnly() throws Exception {
+    var route = new DeviceProtocol.RouteHop(REQUEST, 1, "device-2", "");
+    var hop = new DeviceProtocol.SignHop(REQUEST, 1, REQUEST, List.of(), List.of());
+    EnvelopeSealer neighbour = sealer(TestRing.server(2));
+    SealedEnvelope routed = inner(route);
+    SealedEnvelope passed = sealer("device-2").seal(DEVICE, hop);
+    SealedEnvelope last = inner(prove(1));
+
+    tell(neighbour.seal(SERVER, Pass.of(hop, passed)));
+    tell(sealer.seal(SERVER, new ServerProtocol.PassRoute(route, Pass.of(route, routed))));
+    tell(
+        sealer(TestRing.server(3))
+            .seal(SERVER, Pass.of(hop, sealer("device-3").seal(DEVICE, hop))));
+    tell(neighbour.seal(SERVER, Pass.of(hop, passed)));
+    tell(neighbour.seal(SERVER, Pass.of(hop, passed)));
+    pass(prove(1), last);
+
+    for (SealedEnvelope expected : List.of(routed, passed, last)) {
+      assertThat(link.sent.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void theDeviceSendsItsHopToTheNextSignerAndReportsToTheCoordinator() {
+    List<Object> sent = new ArrayList<>();
+    HopRelay relay = new HopRelay(RING.ring(), (to, message) -> sent.addAll(List.of(to, message)));
+    var earlier = new DeviceProtocol.Hop(2, REQUEST, REQUEST, REQUEST);
+    var own = new DeviceProtocol.Hop(1, REQUEST, REQUEST, REQUEST);
+    var asked = new DeviceProtocol.SignHop(REQUEST, 1, REQUEST, List.of(), List.of(earlier));
+    var signed = new DeviceProtocol.HopSigned(REQUEST, 1, REQUEST, own);
+    relay.route(COORDINATOR, new DeviceProtocol.RouteHop(REQUEST, 1, "device-2", "device-3"));
+
+    assertThat(relay.admit("device-3", asked)).isFalse();
+    assertThat(relay.admit("device-2", asked)).isTrue();
+    relay.answer("device-2", signed);
+
+    assertThat(sent)
+        .containsExactly(
+            "device-3",
+            new DeviceProtocol.SignHop(REQUEST, 1, REQUEST, List.of(), List.of(earlier, own)),
+            COORDINATOR,
+            new DeviceProtocol.RoutedHop(List.of(earlier), signed, true));
+  }
+
+  @Test
   void handsOnAVeto() throws Exception {
     DeviceProtocol veto = new DeviceProtocol.Veto(REQUEST, "a.b.c", "d.e.f");
     SealedEnvelope inner = inner(veto);

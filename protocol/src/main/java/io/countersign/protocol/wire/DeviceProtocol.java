@@ -141,6 +141,36 @@ public sealed interface DeviceProtocol extends WireMessage {
       implements DeviceProtocol, Act {}
 
   /**
+   * Lets a device take one {@link SignHop} from the signer before it, and has it send one to the
+   * signer after it. It has no reply of its own. Sent only to devices with a separate message
+   * server that announce format version 4.
+   *
+   * @param previous a device's name; empty if the coordinator will ask
+   * @param next a device's name; empty if the result goes only to the coordinator
+   */
+  record RouteHop(Octets request, int attempt, String previous, String next)
+      implements DeviceProtocol {}
+
+  /**
+   * A hop on a route. It repeats its input, which the coordinator may not have seen.
+   *
+   * @param passedOn true if it was sent to the next signer too
+   */
+  record RoutedHop(List<Hop> earlier, HopSigned signed, boolean passedOn)
+      implements DeviceProtocol {
+    public RoutedHop {
+      earlier = List.copyOf(earlier);
+    }
+  }
+
+  /** A refusal of the hops that the previous signer sent, with those hops. */
+  record RoutedRefusal(List<Hop> earlier, Refused refused) implements DeviceProtocol {
+    public RoutedRefusal {
+      earlier = List.copyOf(earlier);
+    }
+  }
+
+  /**
    * Asks for a proof that the device's partial signature is correct. Sent only after combining
    * failed.
    */

@@ -79,6 +79,12 @@ public sealed interface ServerProtocol extends WireMessage {
   }
 
   /**
+   * A {@link Pass} of a route, which the message server needs too. It replies with {@link
+   * ServerState}.
+   */
+  record PassRoute(DeviceProtocol.RouteHop route, Pass pass) implements ServerProtocol {}
+
+  /**
    * Reports that a message was not forwarded, because the queue is full or the sender is locked
    * out. The code is always {@link Refusal.Code#BUSY}, and it is not an answer from the device.
    */

@@ -30,6 +30,15 @@ public record Subject(Octets request, int attempt) {
     if (message instanceof DeviceProtocol.SignHop m) {
       return new Subject(orEmpty(m.request()), m.attempt());
     }
+    if (message instanceof DeviceProtocol.RouteHop m) {
+      return new Subject(orEmpty(m.request()), m.attempt());
+    }
+    if (message instanceof DeviceProtocol.RoutedHop m) {
+      return of(m.signed());
+    }
+    if (message instanceof DeviceProtocol.RoutedRefusal m) {
+      return of(m.refused());
+    }
     if (message instanceof DeviceProtocol.Prove m) {
       return new Subject(orEmpty(m.request()), m.attempt());
     }

@@ -112,6 +112,17 @@ final class Messages {
             new DeviceProtocol.NextRecord("e30.e30.AA"),
             new DeviceProtocol.NextRecords(7, List.of("e30.e30.AA", "e30.e30.AQ")),
             new DeviceProtocol.AskRecord(7),
+            new DeviceProtocol.RouteHop(REQUEST, 1, "amber", "cobalt"),
+            new DeviceProtocol.RoutedHop(
+                List.of(new Hop(3, Y, Octets.EMPTY, SIGNATURE)),
+                new HopSigned(REQUEST, 1, HEADER, new Hop(1, Y, Octets.EMPTY, SIGNATURE)),
+                false),
+            new DeviceProtocol.RoutedRefusal(
+                List.of(new Hop(3, Y, Octets.EMPTY, SIGNATURE)),
+                new Refused(REQUEST, 1, "basalt", Refusal.busy("full", 20))),
+            new ServerProtocol.PassRoute(
+                new DeviceProtocol.RouteHop(REQUEST, 1, "amber", ""),
+                new ServerProtocol.Pass(REQUEST, 1, ServerProtocol.Urgency.ATTEMPT, Y)),
             new AgentProtocol.AgentNextRecord("e30.e30.AA"),
             new AgentProtocol.AgentNextRecords(7, List.of("e30.e30.AA", "e30.e30.AQ")),
             new ServerProtocol.ServerNextRecord("e30.e30.AA"),

@@ -6,6 +6,7 @@ import io.countersign.coordinator.internal.ca.SigningInput;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.request.RequestEffect;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,7 +50,8 @@ final class CaGate {
     List<RequestEffect> others = new ArrayList<>();
     for (RequestEffect effect : effects) {
       if (effect instanceof RequestEffect.ToDevice toDevice) {
-        withheld.put(toDevice.device(), effect);
+        boolean isRoute = toDevice.message() instanceof DeviceProtocol.RouteHop;
+        withheld.put(toDevice.device() + (isRoute ? " route" : ""), effect);
       } else {
         others.add(effect);
       }

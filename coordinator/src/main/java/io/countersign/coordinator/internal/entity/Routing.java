@@ -21,6 +21,12 @@ final class Routing {
     if (message instanceof DeviceProtocol.HopSigned m) {
       return Optional.of(m.request());
     }
+    if (message instanceof DeviceProtocol.RoutedHop m) {
+      return requestOf(m.signed());
+    }
+    if (message instanceof DeviceProtocol.RoutedRefusal m) {
+      return requestOf(m.refused());
+    }
     if (message instanceof DeviceProtocol.Proved m) {
       return Optional.of(m.request());
     }

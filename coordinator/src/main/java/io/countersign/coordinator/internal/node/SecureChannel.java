@@ -191,7 +191,15 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
 
   private void transmit(String to, WireMessage message) {
     Optional<Ring.Party> server = ring.messageServerOf(to);
-    if (server.isPresent() && message instanceof DeviceProtocol toDevice) {
+    if (server.isPresent() && message instanceof DeviceProtocol.RouteHop wanted) {
+      versions
+          .usable(to, wanted)
+          .map(
+              route ->
+                  new ServerProtocol.PassRoute(
+                      route, ServerProtocol.Pass.of(route, endpoint.seal(to, route))))
+          .ifPresent(pass -> endpoint.send(server.get().name(), pass));
+    } else if (server.isPresent() && message instanceof DeviceProtocol toDevice) {
       SealedEnvelope sealed = endpoint.seal(to, toDevice);
       endpoint.send(server.get().name(), ServerProtocol.Pass.of(toDevice, sealed));
     } else if (server.isPresent() && message instanceof TransferProtocol) {

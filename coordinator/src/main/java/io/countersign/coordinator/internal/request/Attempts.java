@@ -174,6 +174,7 @@ final class Attempts {
   }
 
   private static void begin(TransitionBuilder step) {
+    RoutedHops.announce(step);
     List<Integer> signers = plan(step.stored()).signers();
     Duration deadline =
         step.limits()

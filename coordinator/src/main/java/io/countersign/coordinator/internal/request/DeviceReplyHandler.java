@@ -40,6 +40,11 @@ final class DeviceReplyHandler {
     } else if (message instanceof DeviceProtocol.HopSigned m) {
       signer(step, from, m.attempt(), m.header(), m.hop().device())
           .ifPresent(i -> SerialRound.onHop(step, i, m));
+    } else if (message instanceof DeviceProtocol.RoutedHop m) {
+      signer(step, from, m.signed().attempt(), m.signed().header(), m.signed().hop().device())
+          .ifPresent(i -> RoutedHops.onHop(step, i, m));
+    } else if (message instanceof DeviceProtocol.RoutedRefusal m) {
+      step.resolved().key().indexOf(from).ifPresent(i -> RoutedHops.onRefusal(step, i, m));
     } else if (message instanceof DeviceProtocol.Proved m) {
       signer(step, from, m.attempt(), m.header(), m.device())
           .ifPresent(i -> Proofs.onProof(step, i, m));

@@ -52,11 +52,16 @@ final class SerialRound {
       Attempts.failBecauseOf(step, device, e.check());
       return;
     }
+    proceed(step, phase.votes(), hops);
+  }
+
+  /** Asks for the next hop, or has the signature finished after the last. */
+  static void proceed(TransitionBuilder step, List<Vote> votes, List<DeviceProtocol.Hop> hops) {
     if (hops.size() < step.resolved().threshold()) {
-      next(step, phase.votes(), hops);
+      next(step, votes, hops);
       return;
     }
-    step.phase(new Phase.Combining(phase.votes(), List.of(), hops));
+    step.phase(new Phase.Combining(votes, List.of(), hops));
     ParallelRound.compute(
         step,
         new CombineJob.Finish(step.resolved(), Attempts.header(step), chain(step, hops, Map.of())));

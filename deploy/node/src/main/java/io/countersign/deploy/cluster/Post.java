@@ -151,7 +151,11 @@ public final class Post {
 
   /** Ignores senders that this node has never sent to, because the name is unauthenticated. */
   private Behavior<Message> onArrived(Arrived arrived) {
-    if (!batches.containsKey(arrived.from())) {
+    // Hops between message servers are never answered, so they must not count as requests.
+    boolean isHop =
+        arrived.from().endsWith(Ring.MESSAGE_SERVER_SUFFIX)
+            && cluster.selfMember().hasRole(Role.MESSAGE_SERVER.label());
+    if (isHop || !batches.containsKey(arrived.from())) {
       return Behaviors.same();
     }
     batchOf(arrived.from()).arrived(arrived.messages(), System.nanoTime());
