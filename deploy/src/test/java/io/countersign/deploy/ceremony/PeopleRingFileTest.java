@@ -11,6 +11,7 @@ import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,6 +68,24 @@ class PeopleRingFileTest {
             new AccessPolicy.Key("swa", Map.of(), false, false, false, false),
             new AccessPolicy.Key("main", Map.of(), false, true, false, true));
     assertThat(plan("veto = true", "veto = false").id()).isNotEqualTo(plan.id());
+  }
+
+  @Test
+  void fromVersionThreeADeviceHasASeparateMessageServerUnlessItOptsOut() throws IOException {
+    String three = RingOfPeople.TEXT.replace("version = 2", "version = 3");
+    String mixed =
+        three.replace("name = basalt,", "name = basalt, split = off,")
+            + "message-servers = [ { name = amber-server, address = \"front:1\" } ]";
+
+    assertThat(plan("", "").seats(Role.MESSAGE_SERVER)).isEmpty();
+    assertThat(RingOfPeople.plan(folder, mixed).seats(Role.MESSAGE_SERVER))
+        .extracting(Plan.Seat::name)
+        .containsExactly("amber-server");
+    assertThatThrownBy(() -> RingOfPeople.plan(folder, three))
+        .hasMessageContaining("give the address of amber-server");
+    assertThatThrownBy(
+            () -> RingOfPeople.plan(folder, mixed.replace("amber-server", "basalt-server")))
+        .hasMessageContaining("basalt has split = off");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.countersign.protocol.ceremony.RingBefore;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
@@ -17,7 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Reads a ring file, the hand-written HOCON description of a new ring, into a ceremony plan. The
@@ -25,7 +28,10 @@ import java.util.List;
  */
 public final class RingFileReader {
   /** Version 2 of the file has an access policy, and allows a list of purposes. */
-  private static final int LATEST_VERSION = 2;
+  private static final int LATEST_VERSION = 3;
+
+  /** The version from which a device has a separate message server unless it says otherwise. */
+  private static final int SPLIT_BY_DEFAULT = 3;
 
   private static final Duration VALIDITY = Duration.ofDays(825);
   private static final Duration LONGEST = Duration.ofDays(20 * 366);
@@ -69,6 +75,7 @@ public final class RingFileReader {
     String lead = fields.text("lead");
     Duration validity = fields.duration("valid-for", VALIDITY, Duration.ofHours(1), LONGEST);
     boolean hasPolicy = version > 1;
+    devices(fields, version);
     parties(fields, hasPolicy);
     List<Fields> keyList = fields.objects("keys");
     if (hasPolicy) {
@@ -134,15 +141,43 @@ public final class RingFileReader {
     return new Plan.Manufacturer(name, certificate, makesDevices, makesCards);
   }
 
-  private void parties(Fields fields, boolean hasPolicy) {
+  private void devices(Fields fields, int version) {
+    Map<String, Boolean> split = new LinkedHashMap<>();
     boolean guarded = fields.has("heartbeat");
     for (Fields device : fields.objects("devices")) {
+      boolean on =
+          version >= SPLIT_BY_DEFAULT
+              && device.oneOf("split", "on", List.of("on", "off")).equals("on");
       String name = seat(device, Role.DEVICE, guarded ? device.address("beats") : "");
       devices.add(name);
+      split.put(name, on);
     }
     if (fields.has("message-servers")) {
       fields.objects("message-servers").forEach(one -> seat(one, Role.MESSAGE_SERVER, ""));
     }
+    if (version >= SPLIT_BY_DEFAULT && version <= LATEST_VERSION) {
+      split.forEach(this::checkServer);
+    }
+  }
+
+  private void checkServer(String device, boolean split) {
+    String server = device + Ring.MESSAGE_SERVER_SUFFIX;
+    if (split
+        != seats.stream()
+            .anyMatch(
+                seat ->
+                    seat.name().equals(server)
+                        && seat.role().equals(Role.MESSAGE_SERVER.label()))) {
+      problems.add(
+          split
+              ? "device %s has a separate message server by default: give the address of %s in message-servers, or set split = off at the device"
+                  .formatted(Name.printable(device), Name.printable(server))
+              : "device %s has split = off, but message-servers lists %s: remove one of the two"
+                  .formatted(Name.printable(device), Name.printable(server)));
+    }
+  }
+
+  private void parties(Fields fields, boolean hasPolicy) {
     List<Fields> nodes = hasPolicy && !fields.has("agents") ? List.of() : fields.objects("agents");
     for (Fields node : nodes) {
       Fields cards = node.object("cards");
