@@ -3,7 +3,7 @@
 # It faces hostile coordinators, a lying device and kill -9, and then silence, a switch-off, stolen keys and erasure.
 steps=(
   ceremony message-servers replay hostile-coordinator kill-9 lying-device rejoin
-  heartbeats satellites certificates erasing
+  heartbeats satellites certificates erasing added-server
 )
 devices=(amber basalt cobalt dolomite emerald)
 

@@ -64,4 +64,3 @@ await_up amber basalt cobalt
 signs
 must cs member revoke emerald
 says 3 'it leaves 2 devices' cs member revoke cobalt
-stop_ring

@@ -2,7 +2,9 @@ package io.countersign.protocol.evidence;
 
 import static io.countersign.protocol.evidence.RingSuccession.require;
 
+import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -24,14 +26,20 @@ final class MembershipRules {
   }
 
   /** Compares the entries of both records. It is cheap, so it runs before they are parsed. */
-  static void checkEntries(RingRecord last, RingRecord next) {
+  static void checkEntries(RingRecord last, RingRecord next, int version) {
+    for (RingRecord.PartyEntry device : gainingServer(last, next)) {
+      require(
+          version >= Versions.PROOFS,
+          "before records of version 4, a message server can only join together with its device");
+      require(!device.revoked(), device.name() + " is revoked and gets no message server");
+    }
     require(
         next.parties().size() >= last.parties().size()
             && next.agents().size() >= last.agents().size(),
         "it removes parties or agents; revoke them instead");
     for (int i = 0; i < next.parties().size(); i++) {
       if (i >= last.parties().size()) {
-        checkNewParty(next.parties().get(i), last);
+        checkNewParty(next.parties().get(i));
       } else if (!last.parties().get(i).equals(next.parties().get(i))) {
         checkParty(last.parties().get(i), next.parties().get(i));
       }
@@ -61,14 +69,21 @@ final class MembershipRules {
     RingSuccession.checkRevocationAndCertificates(last, next);
   }
 
-  private static void checkNewParty(RingRecord.PartyEntry party, RingRecord last) {
+  /** Returns the existing devices that gain a message server. That needs a record of version 4. */
+  static List<RingRecord.PartyEntry> gainingServer(RingRecord last, RingRecord next) {
+    return next.parties().stream()
+        .skip(last.parties().size())
+        .filter(added -> added.role().equals(Role.MESSAGE_SERVER.label()))
+        .flatMap(
+            added ->
+                last.parties().stream()
+                    .filter(old -> added.name().equals(old.name() + Ring.MESSAGE_SERVER_SUFFIX)))
+        .toList();
+  }
+
+  private static void checkNewParty(RingRecord.PartyEntry party) {
     String name = Name.require("party", party.name());
-    Role role = Role.ofLabel(party.role());
-    require(
-        role != Role.MESSAGE_SERVER
-            || last.parties().stream()
-                .noneMatch(old -> name.equals(old.name() + Ring.MESSAGE_SERVER_SUFFIX)),
-        "it adds the message server " + name + ", which can only join together with its device");
+
     require(
         !party.revoked() && party.formerTls().isEmpty(),
         "the new party " + name + " is revoked or has a former certificate");

@@ -35,7 +35,7 @@ final class RingSuccession {
     if (version < AccessPolicy.RECORD_VERSION) {
       FixedMembershipRules.checkEntries(before, next);
     } else {
-      MembershipRules.checkEntries(last, next);
+      MembershipRules.checkEntries(last, next, version);
     }
     require(GuardRules.keepsDevices(last, next), "it gives a device a guard, or takes one away");
     require(!content.hasSameContent(before.configuration()), "it changes nothing");
@@ -93,7 +93,9 @@ final class RingSuccession {
 
   /** Returns the earliest version whose rules could allow a change. */
   static int versionFor(RingView before, Configuration content) {
-    if (LimitTerms.namesPrincipals(content.policy()) || OidcRules.areUsed(content.policy())) {
+    if (LimitTerms.namesPrincipals(content.policy())
+        || !MembershipRules.gainingServer(before.record, content.record()).isEmpty()
+        || OidcRules.areUsed(content.policy())) {
       return Math.max(before.formatVersion, Versions.PROOFS);
     }
     return FixedMembershipRules.couldAllow(before, content)

@@ -21,6 +21,7 @@ import io.countersign.protocol.thresholdrsa.InsecureTestPrimes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import io.countersign.protocol.wire.Wire;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -107,9 +108,19 @@ class MembershipRulesTest extends PeopleRingFixture {
     assertThat(ring.guard("vault")).contains(guard);
     assertThat(ring.keysOf("vault")).isEmpty();
     refused("needs a new name", change().put(withIdentity("device-1", freshKey())));
-    refused(
-        "together with its device",
-        change().put(newParty("device-1-server", Role.MESSAGE_SERVER, "h:4")));
+  }
+
+  @Test
+  void anExistingDeviceGainsAMessageServerFromVersionFour() {
+    RingChange adding = change().put(newParty("device-1-server", Role.MESSAGE_SERVER, "h:4"));
+    Configuration next = adding.configuration(Instant.now());
+    assertThatThrownBy(() -> RingSuccession.checkEntries(ring.view(), next, 3))
+        .hasMessageContaining("together with its device");
+
+    take(adding);
+
+    assertThat(ring.formatVersion()).isEqualTo(4);
+    assertThat(ring.isInCluster(ring.party("device-1").orElseThrow())).isFalse();
   }
 
   @Test

@@ -270,13 +270,10 @@ public final class NodeKeys implements AutoCloseable {
       SchedulingNames.check(coordinator.scheduling(), ring, problems);
     }
     if (config.part() instanceof NodeConfig.DevicePart device) {
-      boolean served = ring.messageServerOf(config.node()).isPresent();
-      if (served != device.split()) {
+      if (device.split() && ring.messageServerOf(config.node()).isEmpty()) {
         problems.add(
-            served
-                ? "the record lists a message server of this device: set device.split = on"
-                : "device.split is on, but the record lists no message server of this device: set"
-                    + " it to off");
+            "device.split is on, but the record lists no message server of this device: set"
+                + " it to off");
       }
       checkGuard(config, ring, device.guard().isPresent(), "listen and folder", problems);
     }

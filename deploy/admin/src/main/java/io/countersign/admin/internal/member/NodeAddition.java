@@ -61,6 +61,7 @@ public record NodeAddition(
     }
     ServiceJoin join = new ServiceJoin(updater, service, requests, !noGuards);
     List<String> warnings = new ArrayList<>(join.warnings());
+    warnings.addAll(ServerAddition.check(updater, requests, handover.isLocal()));
     if (has(requests, Role.COORDINATOR)) {
       requireDatabase(updater);
       if (Stream.concat(
@@ -125,6 +126,9 @@ public record NodeAddition(
   private List<JoinRequest> localRequests(Ring ring, Path home) throws IOException {
     List<JoinRequest> requests = new ArrayList<>();
     for (String name : files) {
+      if (role.orElseThrow() == Role.MESSAGE_SERVER) {
+        ServerAddition.requireDevice(ring, name);
+      }
       requests.add(Handover.localRequest(ring, home, name, role.orElseThrow()));
     }
     return requests;

@@ -72,8 +72,8 @@ public final class PartyChanges {
           request.role() != Role.REQUESTER,
           request.name() + " is a requester: use 'countersign member add-requester'");
       require(
-          request.role() != Role.DEVICE && request.role() != Role.MESSAGE_SERVER,
-          request.name() + " is a device or its message server: use 'countersign device add'");
+          request.role() != Role.DEVICE,
+          request.name() + " is a device: use 'countersign device add'");
       add(ring, change, request);
     }
     for (String device : devices) {

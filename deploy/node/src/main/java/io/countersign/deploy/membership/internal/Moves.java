@@ -13,10 +13,14 @@ import java.util.function.UnaryOperator;
 public final class Moves {
   private Moves() {}
 
-  /** Returns a node's configuration with its own addresses as of the current record. */
+  /**
+   * Returns a node's configuration with its own addresses and message server as of the current
+   * record.
+   */
   public static NodeConfig applied(NodeConfig config, Ring ring) {
     List<Ring.Party> history = ring.history(config.node());
-    if (history.size() < 2) {
+    boolean split = ring.messageServerOf(config.node()).isPresent();
+    if (history.size() < 2 && split == config.isBehindMessageServer()) {
       return config;
     }
     Endpoint was = config.listen();
@@ -34,19 +38,20 @@ public final class Moves {
         config.agreement(),
         config.tls(),
         config.log(),
-        part(config.part(), host),
+        part(config.part(), host, split),
         new NodeConfig.Bind(
             bind.port() == was.port() ? new Endpoint(bind.host(), is.port()) : bind,
             config.bind().api().map(host)));
   }
 
-  private static NodeConfig.Part part(NodeConfig.Part part, UnaryOperator<Endpoint> host) {
+  private static NodeConfig.Part part(
+      NodeConfig.Part part, UnaryOperator<Endpoint> host, boolean split) {
     if (part instanceof NodeConfig.DevicePart device) {
       return new NodeConfig.DevicePart(
           device.shares(),
           device.passphrase(),
           device.engine(),
-          device.split(),
+          split,
           device.lockOut(),
           device
               .guard()

@@ -10,9 +10,11 @@ import java.util.Optional;
 public final class OwnEntry {
   private final Ring ring;
   private final Ring.Party started;
+  private final boolean hadServer;
 
   public OwnEntry(Ring ring, String node) {
     this.ring = ring;
+    this.hadServer = ring.messageServerOf(node).isPresent();
     this.started = ring.party(node).orElseThrow();
   }
 
@@ -23,6 +25,10 @@ public final class OwnEntry {
       return Optional.of(
           "the ring's configuration gives this node new keys: run 'countersign node install' where"
               + " they were made");
+    }
+    if (!hadServer && ring.messageServerOf(started.name()).isPresent()) {
+      return Optional.of(
+          "the ring's configuration gives this device a message server, its only peer from its next start");
     }
     return now.address().equals(started.address())
         ? Optional.empty()

@@ -47,7 +47,8 @@ public final class AddNodeCommand implements Callable<Integer> {
   @Option(
       names = "--role",
       paramLabel = "ROLE",
-      description = "With --local: coordinator, agents, heartbeat, satellite or service.")
+      description =
+          "With --local: coordinator, agents, heartbeat, satellite, service or message-server.")
   private String role = "";
 
   @Option(

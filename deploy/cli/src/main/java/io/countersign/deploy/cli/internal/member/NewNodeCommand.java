@@ -44,8 +44,7 @@ public final class NewNodeCommand implements Callable<Integer> {
       required = true,
       paramLabel = "ROLE",
       description =
-          "requester, coordinator, agents, heartbeat, satellite or service; to replace one, also"
-              + " message-server.")
+          "requester, coordinator, agents, heartbeat, satellite, service or message-server.")
   private String role = "";
 
   @Option(

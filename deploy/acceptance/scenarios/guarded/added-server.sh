@@ -1,0 +1,16 @@
+# shellcheck shell=bash disable=SC2154
+# A running device gets a message server. The three signers that are left then have one each, and pass serial hops to one another.
+rm -f "$nodes/cobalt/run/own-process" # Both run inside the supervisor.
+says 3 'names no unrevoked device' cs node add emerald-server --local --role message-server --yes
+must cs node add cobalt-server --local --role message-server --yes
+eventually more cobalt 'listening for the message server' 0
+await_up cobalt
+
+passes_hops() {
+  signs --mode serial
+  cat "$nodes"/*-server/log/log-*.jsonl | jq -es 'map(select(.kind == "passed-in" and .body.from != "coordinator"))
+    | group_by(.request) | any(length == 2)'
+}
+# Only a request's first attempt has routes, and the cluster may still be settling.
+eventually passes_hops
+stop_ring
