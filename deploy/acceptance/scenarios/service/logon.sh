@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # Callers log on with a local password, against slapd and against FreeRADIUS. Each has only its own direction.
+# A workload logs on with its OIDC token, and the settings come under dual control.
 begin_as_demo
 head -c 18 /dev/urandom | base64 >billing.password
 billing=(--user local:billing --password-file billing.password)
@@ -10,7 +11,33 @@ says 3 policy cs 'do' decrypt "${invoices[@]}" "${billing[@]}" billing.enc
 must cs service user remove billing --yes
 says 3 'password is wrong' cs 'do' encrypt "${invoices[@]}" "${billing[@]}" invoice -o removed.enc
 
-next_policy -e 's/"local:billing"/"group:ldap:senders"/; s/"local:archive"/"radius:archive"/'
+node "$web/mock-issuer.js" >issuer.url 2>issuer.log 3>&- &
+mock=$!
+trap 'kill "$mock"' EXIT
+eventually test -s issuer.url
+issuer=$(cat issuer.url)
+requester=$(grep -o -m1 '"ring:[^"]*"' "$ring/policy.conf")
+says 0 'not yet under dual control' cs service status
+next_policy -e 's/"local:billing"/"group:ldap:senders", "oidc:app"/; s/"local:archive"/"radius:archive"/' <<END
+dual-control {
+$(grep -E '^ *(modules|users|syslog|imports) = ' said)
+  certificate-alone = [$requester]
+}
+issuers { ci { url = "$issuer", keys = $(curl -sS "$issuer/jwks" | jq -c '[.keys[] | {kid, n}]') } }
+workloads { app { issuer = ci, audience = crypto, claims = ["repository=acme/app"] } }
+END
+as_workload() {
+  curl -sS -H 'Authorization: Bearer mock' "$issuer/token?audience=$1" | jq -r .value >id-token
+  cs 'do' encrypt "${invoices[@]}" --user oidc:app --oidc-token-file id-token invoice -o "$1.enc"
+}
+must as_workload crypto
+says 3 audience as_workload other
+must cs service user add late --password-file billing.password
+logon local:late "$(cat billing.password)" 403
+says 0 '"late [0-9a-f]*" is not approved' cs service status
+must cs service user remove late --yes
+says 3 'not approved this import' cs service key import invoices "$work/first.jwe" --yes
+
 logon ldap:billing '' 401
 logon 'ldap:*' "$directory_password" 401
 logon radius:archive wrong 401

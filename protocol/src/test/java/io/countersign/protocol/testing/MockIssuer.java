@@ -95,13 +95,19 @@ public final class MockIssuer {
   /** Returns a token for five minutes, with some claims replaced. */
   public String token(Ring ring, Instant from, Map<String, ?> other)
       throws GeneralSecurityException {
+    return token(JobCredential.audience(ring.genesis()), from, other);
+  }
+
+  /** The same for any audience. */
+  public String token(String audience, Instant from, Map<String, ?> other)
+      throws GeneralSecurityException {
     Map<String, Object> claims =
         new TreeMap<>(
             Map.of(
                 "iss",
                 URL,
                 "aud",
-                JobCredential.audience(ring.genesis()),
+                audience,
                 "iat",
                 from.getEpochSecond(),
                 "exp",

@@ -51,6 +51,12 @@ async function proves(modulus, token, statement, proof) {
 /** @param {unknown} value a claim */
 const textOf = (value) => (['string', 'boolean'].includes(typeof value) || Number.isInteger(value) ? String(value) : '');
 
+/** A name that starts with a slash is a JSON Pointer. @param {any} claims @param {string} name */
+function claimAt(claims, name) {
+  const steps = name.startsWith('/') ? name.slice(1).split('/').map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~')) : [name];
+  return steps.reduce((value, step) => (value && typeof value === 'object' && Object.keys(value).includes(step) ? value[step] : undefined), claims);
+}
+
 /** @param {Record<string, unknown>} claims */
 function factsOf(claims) {
   const first = (/** @type {string[]} */ ...names) => names.map((name) => textOf(claims[name])).find(Boolean) ?? '';
@@ -102,7 +108,7 @@ export async function verifyJob(jws, { nonce, notBefore, notAfter }, identity, g
   const audiences = [claims.aud].flat();
   check(audiences.length === 1 && audiences[0] === `countersign:${genesis}`, 'oidc:audience', 'the token is not for this ring');
   for (const [name, wanted] of Object.entries(identity.claims)) {
-    const value = textOf(claims[name]);
+    const value = textOf(claimAt(claims, name));
     check(wanted.endsWith('*') ? value.startsWith(wanted.slice(0, -1)) : value === wanted, 'oidc:claim', `the token has another ${name}`);
   }
   check(Number.isInteger(claims.exp) && notBefore < claims.exp, 'oidc:expired', 'the token expired before the request began');

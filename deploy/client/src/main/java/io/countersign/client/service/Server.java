@@ -12,6 +12,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,10 @@ final class Server {
    * @param ticker elapsed nanoseconds, so that this machine's date does not matter
    */
   record Shared(
-      Transport transport, Map<String, String> credentials, Duration timeout, LongSupplier ticker) {
+      Transport transport,
+      Supplier<Map<String, String>> credentials,
+      Duration timeout,
+      LongSupplier ticker) {
     @Override
     public String toString() {
       return "Shared[redacted]";
@@ -168,7 +172,7 @@ final class Server {
   }
 
   private Token obtain(String path, @Nullable Token old) throws InterruptedException {
-    HttpRequest request = Transport.post(request(path, old), shared.credentials()).build();
+    HttpRequest request = Transport.post(request(path, old), shared.credentials().get()).build();
     JsonNode answer = shared.transport().send(request, shared.timeout(), null);
     return new Token(answer, shared.ticker().getAsLong());
   }

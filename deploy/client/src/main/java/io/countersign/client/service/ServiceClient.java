@@ -2,6 +2,9 @@ package io.countersign.client.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.client.ClientException;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.evidence.internal.oidc.IdToken;
+import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -263,10 +267,10 @@ public final class ServiceClient implements AutoCloseable {
     }
   }
 
-  /** The settings of a client. Without a password, it logs on with its TLS certificate. */
+  /** The settings of a client. Without a password or token, it logs on with its TLS certificate. */
   public static final class Builder {
     private final List<URI> urls = new ArrayList<>();
-    private Map<String, String> credentials = Map.of();
+    private Supplier<Map<String, String>> credentials = Map::of;
     private TrustManager @Nullable [] trust;
     private KeyManager @Nullable [] keys;
     private @Nullable SSLContext context;
@@ -301,7 +305,33 @@ public final class ServiceClient implements AutoCloseable {
      * @param name with its module's prefix, such as {@code ldap:billing}
      */
     public Builder password(String name, char[] password) {
-      credentials = Map.of("name", name, "password", new String(password));
+      Map<String, String> fixed = Map.of("name", name, "password", new String(password));
+      credentials = () -> fixed;
+      return this;
+    }
+
+    /**
+     * Logs on with a workload's OIDC or Kubernetes token. The file is read at each logon, since the
+     * platform replaces it. If that fails, the call ends with the code {@code token-file}.
+     *
+     * @param name with its prefix, such as {@code oidc:billing}
+     */
+    public Builder oidcToken(String name, Path file) throws IOException {
+      if (!name.startsWith("oidc:")) {
+        throw new IllegalArgumentException("write a workload's name as oidc:NAME");
+      }
+      if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+        throw new IOException(file + " is not a readable, regular file: name the token's file");
+      }
+      credentials =
+          () -> {
+            try {
+              return Map.of("name", name, "token", TextFile.line(file, IdToken.MAX_CHARS));
+            } catch (IOException e) {
+              throw new ClientException(
+                  "token-file", 0, "the token cannot be read: " + Causes.of(e));
+            }
+          };
       return this;
     }
 

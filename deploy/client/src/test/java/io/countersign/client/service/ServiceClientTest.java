@@ -191,4 +191,23 @@ class ServiceClientTest {
     assertThatThrownBy(() -> client.verify(ENCRYPT.with(Operation.VERIFY), DATA, DATA))
         .isInstanceOf(ClientException.class);
   }
+
+  @Test
+  void readsAWorkloadsTokenAtEachLogon() throws Exception {
+    Path file = Files.writeString(folder.resolve("id-token"), "a.b.c\n");
+    SCRIPT.addAll(List.of(token("A"), DONE));
+    URI url = URI.create("https://localhost:" + SERVERS.get(0).getAddress().getPort());
+    ServiceClient client =
+        ServiceClient.builder()
+            .trust(folder.resolve("trust"))
+            .server(url)
+            .oidcToken("oidc:a", file)
+            .ticker(nanos::get)
+            .build();
+    assertThat(client.perform(ENCRYPT, DATA)).isEqualTo(DATA);
+    Files.delete(file);
+    nanos.set(Duration.ofHours(2).toNanos());
+    assertThatThrownBy(() -> client.perform(ENCRYPT, DATA))
+        .hasFieldOrPropertyWithValue("code", "token-file");
+  }
 }

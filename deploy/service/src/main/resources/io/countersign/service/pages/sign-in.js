@@ -1,9 +1,9 @@
-// The sign-in: a password, then a second factor. With an invitation, the second step sets one up.
+// The sign-in: a password or a certificate, then a second factor. With an invitation, the second step sets one up.
 import { h } from './console/ui/dom.js';
 import { browserHasPasskeys, codeField, createPasskey, totpSecret, usePasskey } from './console/ui/factor.js';
 import { showGate } from './console/ui/frame.js';
 import { button, field, form, notice } from './console/ui/parts.js';
-import { call } from './api.js';
+import { call, Refused } from './api.js';
 
 const site = 'Crypto service';
 
@@ -20,9 +20,17 @@ export function showSignIn(invitation, enter, message) {
     const question = await call('sign-in', { name: who, password: password.value, invitation });
     showSecondStep(who, question, enter, () => showSignIn(invitation, enter));
   };
+  const byCertificate = async () => {
+    const question = await call('sign-in', { name: '', password: '', invitation }).catch((error) => {
+      // Without an enrolled factor, the policy decides what the certificate alone may do.
+      if (invitation || !(error instanceof Refused)) throw error;
+    });
+    if (question) showSecondStep('client certificate', question, enter, () => showSignIn(invitation, enter));
+    else await enter('');
+  };
   showGate({ site, title: invitation ? 'Accept your invitation' : 'Sign in', above: message && notice('info', message) },
     form('Continue', next, field('Name', name, 'With its prefix, such as ldap:NAME or local:NAME.'), field('Password', password)),
-    !invitation && button('Use a client certificate', () => enter(''), 'quiet'));
+    button('Use a client certificate', byCertificate, 'quiet'));
 }
 
 /**

@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -30,6 +31,7 @@ public final class OperatorClient {
   private final URI url;
   private final Optional<Path> folder;
   private final HttpClient http;
+  private String session = "";
 
   OperatorClient(URI url, Optional<Path> folder, SSLContext tls) {
     this.url = url;
@@ -56,6 +58,22 @@ public final class OperatorClient {
     return send(HttpRequest.newBuilder(url.resolve("/v1/health")), Status.class);
   }
 
+  /**
+   * Signs in for all later calls, with the code of an authenticator app.
+   *
+   * @param name empty, like the password, if the client certificate is the first factor
+   */
+  public void signIn(String name, char[] password, String code) throws InterruptedException {
+    JsonNode question =
+        post(
+            "sign-in",
+            Map.of("name", name, "password", new String(password), "invitation", ""),
+            JsonNode.class);
+    Map<String, String> answer =
+        Map.of("ticket", question.path("ticket").asText(), "kind", "totp", "response", code);
+    session = post("second-factor", answer, JsonNode.class).path("token").asText();
+  }
+
   public <T> T get(String name, Class<T> type) throws InterruptedException {
     return send(HttpRequest.newBuilder(url.resolve(Calls.PREFIX + name)), type);
   }
@@ -69,6 +87,9 @@ public final class OperatorClient {
   }
 
   private <T> T send(HttpRequest.Builder request, Class<T> type) throws InterruptedException {
+    if (!session.isEmpty()) {
+      request.header("Authorization", "Bearer " + session);
+    }
     try {
       HttpResponse<InputStream> response =
           http.send(request.timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofInputStream());

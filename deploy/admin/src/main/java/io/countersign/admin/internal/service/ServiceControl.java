@@ -9,6 +9,7 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.service.internal.admin.Calls;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.keys.EngineStatus;
+import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.node.State;
 import io.countersign.service.internal.node.Status;
 import java.io.IOException;
@@ -22,7 +23,11 @@ public final class ServiceControl {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /** A server's condition. It has no engines if it is sealed, or the operator may not see them. */
-  public record Report(Status service, Audit.Trail audit, List<EngineStatus> engines) {}
+  public record Report(
+      Status service,
+      Audit.Trail audit,
+      List<EngineStatus> engines,
+      CriticalSettings.Report dualControl) {}
 
   /** The end of a wait for a state, with the last status. */
   public record Result(Outcome outcome, Status status) {}
@@ -37,7 +42,18 @@ public final class ServiceControl {
         sealed || !state.may().contains("engines")
             ? List.of()
             : service.get("engines", Calls.Engines.class).engines();
-    return new Report(status, state.audit(), engines);
+    return new Report(status, state.audit(), engines, dualControl(service, state));
+  }
+
+  static CriticalSettings.Report dualControl(OperatorClient service, Calls.State state)
+      throws InterruptedException {
+    if (state.service().policy() != 0 && state.may().contains("dual-control")) {
+      return service.get("dual-control", CriticalSettings.Report.class);
+    }
+    String first =
+        state.service().policy() == 0 ? "give the service a policy" : "update the service";
+    return new CriticalSettings.Report(
+        List.of("everything (first " + first + ")"), List.of(), List.of());
   }
 
   public static Status seal(OperatorClient service) throws InterruptedException {

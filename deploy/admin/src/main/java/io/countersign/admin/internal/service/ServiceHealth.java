@@ -10,11 +10,14 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.service.internal.admin.Calls;
+import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.node.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The health of the crypto services of this machine, whose certificates are at hand. */
 public final class ServiceHealth {
@@ -25,6 +28,7 @@ public final class ServiceHealth {
     List<Diagnosis> parts = new ArrayList<>(found.parts());
     for (String node : services(ring)) {
       parts.add(of(ring, node));
+      parts.addAll(dualControl(ring, node));
     }
     Verdict worst =
         parts.stream().map(Diagnosis::verdict).max(Comparator.naturalOrder()).orElseThrow();
@@ -54,6 +58,39 @@ public final class ServiceHealth {
     } catch (AdminException | ConfigException | IOException e) {
       return finding(node, Verdict.AWAY, Causes.of(e));
     }
+  }
+
+  private static List<Diagnosis> dualControl(RingFolder ring, String node)
+      throws InterruptedException {
+    String subject = node + ", dual control";
+    CriticalSettings.Report report;
+    try {
+      OperatorClient service = ServiceLocator.named(node).connect(ring);
+      report = ServiceControl.dualControl(service, service.get("state", Calls.State.class));
+    } catch (AdminException | ConfigException | IOException e) {
+      return List.of(finding(subject, Verdict.NOTE, "not checked: " + Causes.of(e)));
+    }
+    List<Diagnosis> found = new ArrayList<>();
+    report.problems().forEach(problem -> found.add(finding(subject, Verdict.WRONG, problem)));
+    if (!report.uncontrolled().isEmpty()) {
+      String names =
+          report.uncontrolled().stream()
+              .map(line -> line.split(" = ", 2)[0])
+              .collect(Collectors.joining(", "));
+      found.add(
+          finding(
+              subject,
+              Verdict.NOTE,
+              "not yet for " + names + ": see 'countersign service status'"));
+    }
+    if (!report.singleFactor().isEmpty()) {
+      found.add(
+          finding(
+              subject,
+              Verdict.NOTE,
+              "no second factor for " + String.join(", ", report.singleFactor())));
+    }
+    return found;
   }
 
   private static Diagnosis finding(String node, Verdict verdict, String text) {

@@ -16,6 +16,7 @@ enum Act {
   KEYS,
   ENGINES,
   POLICY,
+  DUAL_CONTROL,
   USAGE,
   AUDIT,
   UNSEAL,
@@ -31,7 +32,7 @@ enum Act {
 
   Set<Role> roles() {
     return switch (this) {
-      case STATE, KEYS, ENGINES, POLICY, USAGE -> EnumSet.allOf(Role.class);
+      case STATE, KEYS, ENGINES, POLICY, DUAL_CONTROL, USAGE -> EnumSet.allOf(Role.class);
       case AUDIT -> EnumSet.of(SECURITY_OFFICER, AUDITOR);
       case SEAL -> EnumSet.of(OPERATOR, ADMINISTRATOR, SECURITY_OFFICER);
       case UNSEAL, START, STOP, QUIESCE -> EnumSet.of(OPERATOR, ADMINISTRATOR);
@@ -42,7 +43,7 @@ enum Act {
 
   /** Any requester of the ring may ask for an unsealing, because its approvers decide. */
   boolean isOpenToRequesters() {
-    return this == STATE || this == UNSEAL;
+    return this == STATE || this == DUAL_CONTROL || this == UNSEAL;
   }
 
   String label() {

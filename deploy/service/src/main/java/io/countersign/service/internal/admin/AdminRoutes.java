@@ -62,6 +62,7 @@ public final class AdminRoutes {
     routes.addAll(
         List.of(
             gate.get(Act.POLICY, (by, call) -> admin.policy(folder.resolve("policy.conf"))),
+            gate.get(Act.DUAL_CONTROL, (by, call) -> authenticator.settings().report()),
             gate.get(Act.USAGE, (by, call) -> audit.usage()),
             gate.get(Act.AUDIT, (by, call) -> new Calls.Entries(audit.tail(TAIL))),
             gate.post(
@@ -96,6 +97,7 @@ public final class AdminRoutes {
   }
 
   private List<WebRoute> keys(KeyActs keys) {
+    Imports imports = new Imports(life::policy, keys);
     return List.of(
         gate.get(Act.KEYS, (by, call) -> keys.list()),
         gate.get(Act.ENGINES, (by, call) -> keys.engines()),
@@ -107,7 +109,7 @@ public final class AdminRoutes {
         gate.get(
             Act.IMPORT_KEY, (by, call) -> Reply.ok(Reply.JSON, keys.importKey().getBytes(UTF_8))),
         gate.post(
-            Act.IMPORT, (by, call) -> keys.put(Gate.body(call, Calls.Import.class), by.name())));
+            Act.IMPORT, (by, call) -> imports.put(Gate.body(call, Calls.Import.class), by.name())));
   }
 
   private Calls.State state(Gate.Operator by) {

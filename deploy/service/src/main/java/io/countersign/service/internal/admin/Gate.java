@@ -23,9 +23,9 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
- * Admits operators: by a client certificate, or by the session of a sign-in with two factors. An
- * application's token is never accepted. Roles are looked up for each call, and no answer leaves
- * before the call is in the audit log.
+ * Admits operators: by the session of a sign-in with two factors, or by a client certificate alone
+ * where the policy allows that. An application's token is never accepted. Roles are looked up for
+ * each call, and no answer leaves before the call is in the audit log.
  */
 final class Gate {
   private static final String REQUESTER = "ring:";
@@ -113,9 +113,12 @@ final class Gate {
         act.label(),
         call,
         () -> {
-          Operator operator = new Operator(caller.name(), rolesOf(caller));
+          Set<Role> roles = rolesOf(caller);
+          boolean withheld =
+              !roles.isEmpty() && life.policy().dualControl().needsSecondFactor(caller);
+          Operator operator = new Operator(caller.name(), withheld ? Set.of() : roles);
           if (!operator.may(act)) {
-            throw lacks(caller, act.roles());
+            throw withheld ? oneFactor() : lacks(caller, act.roles());
           }
           return handler.answer(operator, call);
         });
@@ -127,7 +130,17 @@ final class Gate {
       throw new ServiceException(
           401, "signed-out", "show a client certificate, or sign in with two factors");
     }
-    return token.map(signIn::session).orElseGet(() -> authenticator.byCertificate(peer(call)));
+    if (token.isEmpty()) {
+      return authenticator.byCertificate(peer(call));
+    }
+    Caller caller = signIn.session(token.get());
+    // A session must not outlast the revocation of its certificate.
+    if ((caller.name().startsWith(REQUESTER) || caller.name().startsWith("cert:"))
+        && !authenticator.byCertificate(peer(call)).name().equals(caller.name())) {
+      throw new ServiceException(
+          401, "signed-out", "the session is another certificate's: sign in again");
+    }
+    return caller;
   }
 
   private Reply password(WebRoute.Call call) throws IOException, InterruptedException {
@@ -137,7 +150,12 @@ final class Gate {
     try {
       caller =
           identified(
-              "sign-in", call, () -> authenticator.byPassword(peer(call), given.name(), password));
+              "sign-in",
+              call,
+              () ->
+                  given.name().isEmpty() && password.length == 0
+                      ? authenticator.byCertificate(peer(call))
+                      : authenticator.byPassword(peer(call), given.name(), password));
     } catch (ServiceException e) {
       audit.logonFailed(given.name(), call.caller(), e);
       throw e;
@@ -179,6 +197,13 @@ final class Gate {
       }
       throw noPolicy;
     }
+  }
+
+  private static ServiceException oneFactor() {
+    return new ServiceException(
+        403,
+        "second-factor-needed",
+        "a client certificate is only one factor: sign in with a second (--code), or have the ring add you to 'certificate-alone' in the policy");
   }
 
   private static ServiceException lacks(Caller caller, Set<Role> roles) {

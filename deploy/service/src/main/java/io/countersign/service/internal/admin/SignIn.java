@@ -38,7 +38,7 @@ final class SignIn {
   private static final Duration SESSION = Duration.ofHours(1);
   private static final Duration IDLE = Duration.ofMinutes(15);
   private static final Pattern NAME =
-      Pattern.compile("(local|ldap|radius):[a-z0-9][a-z0-9._@-]{0,63}");
+      Pattern.compile("(local|ldap|radius|cert|ring):[a-z0-9][a-z0-9._@-]{0,63}");
 
   /** A right password. With an invitation, it also has the encrypted TOTP secret on offer. */
   private record Ticket(Caller caller, String challenge, Optional<Octets> offered) {}
@@ -67,7 +67,7 @@ final class SignIn {
   synchronized Calls.Invitation invite(String name, String by) throws IOException {
     if (!NAME.matcher(name).matches()) {
       throw ServiceException.badRequest(
-          "give the operator's logon name in lower case, as local:NAME, ldap:NAME or radius:NAME");
+          "give the operator's logon name in lower case, as local:NAME, ldap:NAME, radius:NAME, cert:NAME or ring:NAME");
     }
     String invitation = Tokens.fresh();
     Instant expires = Instant.ofEpochSecond(clock.instant().plus(INVITATION).getEpochSecond());
@@ -78,7 +78,10 @@ final class SignIn {
     return new Calls.Invitation(name, origin + "/#/invitation/" + invitation, expires.toString());
   }
 
-  /** Asks a caller whose password was right for a factor, or offers one if they are invited. */
+  /**
+   * Asks a caller whose password or certificate was right for a factor, or offers one if they are
+   * invited.
+   */
   synchronized Calls.Question ask(Caller caller, String invitation) throws IOException {
     boolean invited = !invitation.isEmpty();
     Enrolment enrolment =

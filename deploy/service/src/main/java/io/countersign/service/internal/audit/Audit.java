@@ -44,7 +44,7 @@ public final class Audit implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
   private static final int MAX_WAITING = 16_384;
   private static final int MAX_CHARS = 200;
-  private static final Pattern NAME = Pattern.compile("(local|ldap|radius):[\\w.@-]{1,64}");
+  private static final Pattern NAME = Pattern.compile("(local|ldap|radius|oidc):[\\w.@-]{1,64}");
 
   private final NodeLog log;
   private final GroupCommitter committer;

@@ -3,6 +3,7 @@ package io.countersign.service.internal.audit;
 import io.countersign.deploy.config.Problems;
 import io.countersign.deploy.config.internal.Section;
 import io.countersign.deploy.web.internal.PemIdentity;
+import io.countersign.service.internal.policy.DualControl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -52,6 +53,19 @@ public final class AuditSettings {
         new Collector(syslog.endpoint(), tls, syslog.flag("relp", false), authorities, identity);
     syslog.close();
     return new AuditSettings(Optional.of(collector));
+  }
+
+  /** Returns the entry with which a policy approves these settings. */
+  public String entry() {
+    return collector
+        .map(
+            one ->
+                DualControl.entry(
+                    one.address()
+                        + (one.relp() ? " relp" : " syslog")
+                        + (one.tls() ? " tls" : " plain"),
+                    one.authorities()))
+        .orElse(DualControl.NO_SYSLOG);
   }
 
   Optional<Collector> collector() {

@@ -1,8 +1,12 @@
 package io.countersign.service.internal.logon;
 
 import io.countersign.deploy.tls.TlsException;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.internal.oidc.IdToken;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.policy.Caller;
+import io.countersign.service.internal.policy.DualControl;
+import io.countersign.service.internal.policy.Workload;
 import java.io.IOException;
 import java.nio.CharBuffer;
 import java.security.cert.X509Certificate;
@@ -39,6 +43,8 @@ public final class Authenticator {
   private static final int PER_MODULE = 8;
 
   private final LogonConfig config;
+  private final CriticalSettings settings;
+  private final Optional<PasswordModule> local;
   private final Function<X509Certificate, Optional<String>> requesters;
   private final Clock clock;
   private final Throttle throttle = new Throttle();
@@ -48,10 +54,27 @@ public final class Authenticator {
    * @param requesters names the unrevoked requester for whom the current record pins a certificate
    */
   public Authenticator(
-      LogonConfig config, Function<X509Certificate, Optional<String>> requesters, Clock clock) {
-    this.config = config;
+      CriticalSettings settings,
+      Function<X509Certificate, Optional<String>> requesters,
+      Clock clock) {
+    this.settings = settings;
+    this.config = settings.logon();
+    this.local = config.usersFile().map(file -> new LocalModule(file, settings::requireUser));
     this.requesters = requesters;
     this.clock = clock;
+  }
+
+  /** An authenticator whose settings are not under dual control. */
+  public Authenticator(
+      LogonConfig config, Function<X509Certificate, Optional<String>> requesters, Clock clock) {
+    this(
+        new CriticalSettings(config, DualControl.NO_SYSLOG, () -> DualControl.NONE),
+        requesters,
+        clock);
+  }
+
+  public CriticalSettings settings() {
+    return settings;
   }
 
   /** Checks a password with the one module that the name's prefix selects. */
@@ -59,12 +82,9 @@ public final class Authenticator {
     String[] parts = name.split(":", 2);
     String folded = parts.length == 2 && NAME.matcher(parts[1]).matches() ? fold(name) : "";
     String prefix = fold(parts[0]);
-    Optional<PasswordModule> module = folded.isEmpty() ? Optional.empty() : config.module(prefix);
+    Optional<PasswordModule> module = folded.isEmpty() ? Optional.empty() : module(prefix);
     String counted = module.isPresent() ? folded : "?";
-    Duration delay = throttle.delay(peer.address(), counted, clock.instant());
-    if (!delay.isZero()) {
-      throw Failures.throttled(delay);
-    }
+    requireBudget(peer, counted);
     Optional<Set<String>> groups =
         module
             .filter(unused -> isPassword(password))
@@ -76,6 +96,40 @@ public final class Authenticator {
     return caller(prefix, parts[1], groups.get());
   }
 
+  /** Refuses a module that is not approved, before its server sees a password. */
+  private Optional<PasswordModule> module(String prefix) {
+    Optional<PasswordModule> remote = config.module(prefix);
+    if (remote.isPresent()) {
+      settings.requireModule(prefix);
+    }
+    return prefix.equals("local") ? local : remote;
+  }
+
+  private void requireBudget(Peer peer, String name) {
+    Duration delay = throttle.delay(peer.address(), name, clock.instant());
+    if (!delay.isZero()) {
+      throw Failures.throttled(delay);
+    }
+  }
+
+  private Caller byIdToken(Peer peer, Credentials given, Map<String, Workload> workloads) {
+    String counted = isName(given.name().substring(Workload.PREFIX.length())) ? given.name() : "?";
+    requireBudget(peer, counted);
+    String failed = "";
+    try {
+      IdToken token = IdToken.parse(given.secret());
+      Workload workload = workloads.get(given.name());
+      if (workload != null) {
+        token.verify(workload.identity(), workload.audience(), clock.instant());
+        return Caller.named(given.name());
+      }
+    } catch (EvidenceException e) {
+      failed = e.check();
+    }
+    throttle.failed(peer.address(), counted, clock.instant());
+    throw Failures.wrongIdToken(failed);
+  }
+
   /** Accepts a requester's pinned certificate, or else one of a configured CA. */
   public Caller byCertificate(Peer peer) {
     Optional<Caller> requester = requester(peer);
@@ -85,6 +139,7 @@ public final class Authenticator {
     if (peer.chain().isEmpty() || config.certificates().isEmpty()) {
       throw Failures.wrongCertificate();
     }
+    settings.requireModule("cert");
     try {
       return config
           .certificates()
@@ -98,11 +153,14 @@ public final class Authenticator {
     }
   }
 
-  Caller authenticate(Peer peer, Credentials credentials) {
+  Caller authenticate(Peer peer, Credentials credentials, Map<String, Workload> workloads) {
+    if (credentials.isWorkload()) {
+      return byIdToken(peer, credentials, workloads);
+    }
     if (credentials.equals(Credentials.CERTIFICATE)) {
       return byCertificate(peer);
     }
-    char[] password = credentials.password().toCharArray();
+    char[] password = credentials.secret().toCharArray();
     try {
       return byPassword(peer, credentials.name(), password);
     } finally {

@@ -1,6 +1,7 @@
 package io.countersign.service.internal.logon;
 
 import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.service.internal.policy.DualControl;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,6 +39,13 @@ record CertificateModule(List<X509Certificate> authorities, Optional<Path> crlFi
   private static final int CRL_MAX_BYTES = 8 * 1024 * 1024;
 
   record Subject(String user, Set<String> groups) {}
+
+  String entry() {
+    List<String> names =
+        authorities.stream().map(ca -> ca.getSubjectX500Principal().getName()).sorted().toList();
+    return DualControl.entry(
+        "cert " + names + (crlFile.isPresent() ? " with" : " without") + " CRL", authorities);
+  }
 
   /** Returns empty if the chain is not valid for a TLS client now. */
   Optional<Subject> check(List<X509Certificate> chain, Instant now) throws IOException {

@@ -3,9 +3,13 @@ package io.countersign.service.internal.logon;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.service.internal.policy.Workload;
 
-/** A name with its prefix and a password. Both are empty for a logon by client certificate. */
-public record Credentials(String name, String password) {
+/**
+ * A name with its prefix and its secret: a password, or a workload's ID token. Both are empty for a
+ * logon by client certificate.
+ */
+public record Credentials(String name, String secret) {
   public static final Credentials CERTIFICATE = new Credentials("", "");
 
   /** Parses the body of a logon or renewal. An error never quotes it. */
@@ -18,13 +22,18 @@ public record Credentials(String name, String password) {
       if (json.isObject() && json.isEmpty()) {
         return CERTIFICATE;
       }
-      if (json.size() == 2 && json.path("name").isTextual() && json.path("password").isTextual()) {
-        return new Credentials(json.path("name").asText(), json.path("password").asText());
+      String secret = json.path("name").asText().startsWith(Workload.PREFIX) ? "token" : "password";
+      if (json.size() == 2 && json.path("name").isTextual() && json.path(secret).isTextual()) {
+        return new Credentials(json.path("name").asText(), json.path(secret).asText());
       }
     } catch (EvidenceException mayQuoteThePassword) {
       throw Failures.malformed();
     }
     throw Failures.malformed();
+  }
+
+  boolean isWorkload() {
+    return name.startsWith(Workload.PREFIX);
   }
 
   @Override

@@ -3,13 +3,13 @@ package io.countersign.service.internal.logon;
 import io.countersign.service.internal.ServiceException;
 import java.time.Duration;
 
-/** The errors of logon. None tells whether a name exists. */
+/** The errors of logon. None tells a stranger whether a name exists. */
 final class Failures {
   private Failures() {}
 
   static ServiceException malformed() {
     return ServiceException.badRequest(
-        "send {\"name\": \"PREFIX:NAME\", \"password\": \"...\"}, or {} with a client certificate");
+        "send {\"name\": \"PREFIX:NAME\", \"password\": \"...\"}, {\"name\": \"oidc:NAME\", \"token\": \"...\"}, or {} with a client certificate");
   }
 
   static ServiceException wrongPassword() {
@@ -25,6 +25,33 @@ final class Failures {
         "logon-failed",
         "no valid client certificate was presented: use one that the service trusts, or send a"
             + " name and a password");
+  }
+
+  /** Names the cause only for checks that follow that of the signature, or need no policy. */
+  static ServiceException wrongIdToken(String check) {
+    return new ServiceException(
+        401,
+        "logon-failed",
+        switch (check) {
+          case "oidc:token" -> "this is no RS256 ID token with iat and exp: check the token's file";
+          case "oidc:audience" ->
+              "the token must have the workload's audience and no other: request it for the audience in the policy";
+          case "oidc:claim" ->
+              "the token lacks a claim of the workload: compare it with the policy";
+          case "oidc:expired" -> "the token has expired: get a new one";
+          case "oidc:not-yet" -> "the token is not valid yet: check the clocks";
+          default ->
+              "the name is wrong, or no key of its issuer signed the token: if the issuer has new keys, add them to the policy";
+        });
+  }
+
+  static ServiceException unapprovedModule(String prefix) {
+    return new ServiceException(
+        503,
+        "logon-unavailable",
+        "the policy does not approve the settings of logon module "
+            + prefix
+            + ": its operator sees them with 'countersign service status'");
   }
 
   static ServiceException throttled(Duration delay) {

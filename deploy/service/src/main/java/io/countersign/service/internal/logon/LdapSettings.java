@@ -6,6 +6,7 @@ import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.LDAPURL;
 import io.countersign.deploy.config.Problems;
 import io.countersign.deploy.config.internal.Section;
+import io.countersign.service.internal.policy.DualControl;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -61,6 +62,16 @@ record LdapSettings(
                     LogonConfig.secret(ldap, "bind-password-file", problems)))
             : Optional.empty(),
         LogonConfig.timeout(ldap));
+  }
+
+  String entry() {
+    return DualControl.entry(
+        "ldap " + urls + " " + userBase,
+        authorities,
+        String.valueOf(startTls),
+        userAttribute,
+        groupBase.map(DN::toString).orElse(""),
+        account.map(one -> one.dn().toString()).orElse(""));
   }
 
   private static Optional<LDAPURL> url(String text, boolean startTls, Problems problems) {

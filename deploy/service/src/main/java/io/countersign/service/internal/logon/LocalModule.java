@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 
 /** Checks passwords against the {@link UserFile}, which it reads at every logon. */
 final class LocalModule implements PasswordModule {
@@ -17,8 +18,13 @@ final class LocalModule implements PasswordModule {
       new UserFile.User(UserFile.freshCost(), Octets.of(new byte[0]), Set.of());
 
   private final Path file;
+  private final Consumer<String> approval;
 
-  LocalModule(Path file) {
+  /**
+   * @param approval gets the entry of a user whose password is right, and may refuse it
+   */
+  LocalModule(Path file, Consumer<String> approval) {
+    this.approval = approval;
     this.file = file;
   }
 
@@ -27,7 +33,11 @@ final class LocalModule implements PasswordModule {
     hashing.acquireUninterruptibly();
     try {
       UserFile.User found = UserFile.read(file).getOrDefault(user, nobody);
-      return found.hasPassword(password) ? Optional.of(found.groups()) : Optional.empty();
+      if (!found.hasPassword(password)) {
+        return Optional.empty();
+      }
+      approval.accept(UserFile.entry(user, found));
+      return Optional.of(found.groups());
     } finally {
       hashing.release();
     }

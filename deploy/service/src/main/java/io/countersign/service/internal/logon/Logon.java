@@ -1,5 +1,6 @@
 package io.countersign.service.internal.logon;
 
+import io.countersign.protocol.evidence.internal.oidc.IdToken;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.policy.Caller;
@@ -81,7 +82,7 @@ public final class Logon implements AutoCloseable {
 
   /** Starts a session. Blocks. */
   public Issued logon(Peer peer, Credentials credentials) {
-    Caller caller = authenticator.authenticate(peer, credentials);
+    Caller caller = authenticator.authenticate(peer, credentials, policy.get().logon().workloads());
     return issue(caller, peer, credentials, Optional.empty());
   }
 
@@ -94,7 +95,7 @@ public final class Logon implements AutoCloseable {
     if (clock.instant().isBefore(old.renewAfter())) {
       throw Failures.notRenewable("the token is too new: renew it after " + old.renewAfter());
     }
-    Caller caller = authenticator.authenticate(peer, credentials);
+    Caller caller = authenticator.authenticate(peer, credentials, policy.get().logon().workloads());
     if (!caller.name().equals(old.sub())) {
       throw Failures.invalidToken("the token is another caller's");
     }
@@ -154,6 +155,9 @@ public final class Logon implements AutoCloseable {
     if (credentials.equals(Credentials.CERTIFICATE)
         && !caller.name().startsWith(Authenticator.RING)) {
       expires = Math.min(expires, peer.chain().get(0).getNotAfter().toInstant().getEpochSecond());
+    }
+    if (credentials.isWorkload()) {
+      expires = Math.min(expires, IdToken.parse(credentials.secret()).claims().expires());
     }
     if (old.isPresent() && expires < now + lifetime) {
       throw Failures.notRenewable("the session is near its end: log on again");

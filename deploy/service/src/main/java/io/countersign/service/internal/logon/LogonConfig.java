@@ -13,22 +13,33 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /** The block {@code service.logon} of {@code node.conf}. A module is on if its block is there. */
 public final class LogonConfig {
   private final Optional<Path> usersFile;
   private final Map<String, PasswordModule> modules = new HashMap<>();
+  private final Map<String, String> entries = new TreeMap<>();
   private final Optional<CertificateModule> certificates;
 
   private LogonConfig(Section logon, Problems problems) {
     usersFile = block(logon, "local", problems, LogonConfig::local);
-    usersFile.ifPresent(file -> modules.put("local", new LocalModule(file)));
+
     block(logon, "ldap", problems, LdapSettings::read)
-        .ifPresent(settings -> modules.put("ldap", new LdapModule(settings)));
+        .ifPresent(
+            settings -> {
+              modules.put("ldap", new LdapModule(settings));
+              entries.put("ldap", settings.entry());
+            });
     block(logon, "radius", problems, RadiusSettings::read)
-        .ifPresent(settings -> modules.put("radius", new RadiusModule(settings)));
+        .ifPresent(
+            settings -> {
+              modules.put("radius", new RadiusModule(settings));
+              entries.put("radius", settings.entry());
+            });
     certificates = block(logon, "cert", problems, LogonConfig::cert);
+    certificates.ifPresent(module -> entries.put("cert", module.entry()));
   }
 
   public static LogonConfig read(Section logon, Problems problems) {
@@ -39,6 +50,12 @@ public final class LogonConfig {
     return usersFile;
   }
 
+  /** Returns each module's entry for the policy, by prefix. Local users have their own. */
+  Map<String, String> entries() {
+    return entries;
+  }
+
+  /** Returns a module that asks a server. */
   Optional<PasswordModule> module(String prefix) {
     return Optional.ofNullable(modules.get(prefix));
   }

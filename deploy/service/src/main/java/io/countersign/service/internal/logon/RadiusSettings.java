@@ -3,6 +3,7 @@ package io.countersign.service.internal.logon;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.Problems;
 import io.countersign.deploy.config.internal.Section;
+import io.countersign.service.internal.policy.DualControl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,5 +43,10 @@ record RadiusSettings(
         identifier,
         LogonConfig.timeout(radius),
         attempts);
+  }
+
+  /** Leaves out the secret, which readers of the policy could otherwise guess offline. */
+  String entry() {
+    return DualControl.entry("radius " + servers, List.of(), nasIdentifier);
   }
 }

@@ -5,6 +5,7 @@ import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.policy.DualControl;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -156,6 +157,13 @@ public final class UserFile {
       DurableFiles.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
       return result;
     }
+  }
+
+  /** Returns a user's entry for the policy. It hides the salt, so it is no help in guessing. */
+  static String entry(String name, User user) {
+    String groups =
+        user.groups().isEmpty() ? "" : " in " + String.join(",", new TreeSet<>(user.groups()));
+    return DualControl.entry(name + groups, List.of(), line(name, user));
   }
 
   private static String line(String name, User user) {

@@ -25,6 +25,7 @@ import io.countersign.service.internal.keys.Engine;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.KeySettings;
 import io.countersign.service.internal.logon.Authenticator;
+import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.logon.Logon;
 import io.countersign.service.internal.logon.LogonConfig;
 import io.countersign.service.internal.ops.Operations;
@@ -65,7 +66,7 @@ public final class ServiceNode implements AutoCloseable {
   private final LiveSettings live;
   private final KeySettings keySettings;
   private final AuditSettings auditSettings;
-  private final Authenticator authenticator;
+  private final LogonConfig logonConfig;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
   /** Reads the settings, and opens nothing yet. */
@@ -79,8 +80,7 @@ public final class ServiceNode implements AutoCloseable {
     live = new LiveSettings(conf, part);
     keySettings = part.block("keys", KeySettings::read);
     auditSettings = part.block("audit", AuditSettings::read);
-    authenticator =
-        new Authenticator(part.block("logon", LogonConfig::read), this::requester, clock);
+    logonConfig = part.block("logon", LogonConfig::read);
   }
 
   /** Starts the server through which callers and operators reach a service. */
@@ -111,16 +111,26 @@ public final class ServiceNode implements AutoCloseable {
     Storage storage = own(storage());
     RingAccess access = access();
     Supplier<Optional<String>> heartbeats = guard();
-    Supplier<Optional<String>> silence = () -> wrongBuild().or(heartbeats);
 
     PolicyInForce policy = new PolicyInForce(this::domain, part.folder(), audit::write);
+    CriticalSettings settings =
+        new CriticalSettings(
+            logonConfig, auditSettings.entry(), () -> policy.require().dualControl());
+    Authenticator authenticator = new Authenticator(settings, this::requester, clock);
+    Supplier<Optional<String>> silence =
+        () -> wrongBuild().or(heartbeats).or(() -> policy.find().flatMap(settings::objection));
     RootKeys roots =
         new RootKeys(ring, node, keys.identity(), storage, part.folder(), audit::write);
     Stages<Unsealed> stages = new Stages<>(audit::write, Unsealed::wipe);
     opened.push(
         () -> stages.seal(ring.revokes(node) ? "the record revokes it" : "the node is ending"));
     Unsealer unsealer =
-        new Unsealer(roots, access, silence, opener(storage, audit, policy, access), audit::write);
+        new Unsealer(
+            roots,
+            access,
+            silence,
+            opener(storage, audit, policy, authenticator, access),
+            audit::write);
     StoreOnly storeOnly = new StoreOnly(ring, node, part.folder(), storage.shared());
     RecordAge age = new RecordAge(System::nanoTime);
     Controls controls =
@@ -238,7 +248,11 @@ public final class ServiceNode implements AutoCloseable {
   }
 
   private Function<byte[], Unsealed> opener(
-      Storage storage, Audit audit, PolicyInForce policy, RingAccess access) {
+      Storage storage,
+      Audit audit,
+      PolicyInForce policy,
+      Authenticator authenticator,
+      RingAccess access) {
     List<Engine> engines = keySettings.openEngines();
     Domain domain = new Domain(domain().name(), !domain().test());
     return root -> {
@@ -256,7 +270,13 @@ public final class ServiceNode implements AutoCloseable {
         Operations operations =
             new Operations(server, new RingSignatures(access, server.rows("ops"), clock));
         Logon logon =
-            new Logon(authenticator, domain.name(), config.node(), policy::require, server, clock);
+            new Logon(
+                authenticator,
+                domain.name(),
+                config.node(),
+                () -> authenticator.settings().require(policy.require()),
+                server,
+                clock);
         return new Unsealed(root, server, logon, operations);
       } catch (RuntimeException e) {
         server.close();

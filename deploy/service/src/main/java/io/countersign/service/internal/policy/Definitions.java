@@ -14,7 +14,8 @@ final class Definitions {
   private static final Duration USUAL_CACHE = Duration.ofMinutes(5);
   private static final Duration LONGEST_CACHE = Duration.ofHours(24);
   private static final String GROUP = "group:";
-  private static final List<String> MODULES = List.of("local", "ldap", "radius", "cert", "ring");
+  private static final List<String> MODULES =
+      List.of("local", "ldap", "radius", "cert", "ring", "oidc");
 
   /** The form to which logon folds the names of users and groups. */
   private static final Pattern USER = Pattern.compile("[a-z0-9][a-z0-9._@-]{0,63}");
@@ -32,9 +33,11 @@ final class Definitions {
   /** Includes labels with errors, which are not reported again where they are used. */
   private final List<String> labelNames;
 
+  private final List<String> workloads;
   private long memberships;
 
   Definitions(Block file) {
+    workloads = file.block("workloads").names();
     Block groupBlock = file.block("groups");
     for (String name : groupBlock.names()) {
       groups.put(name, callers(groupBlock, name, groupBlock.texts(name), Map.of()));
@@ -87,6 +90,8 @@ final class Definitions {
         reported.addAll(group.groups());
       } else if (!member.contains(":") && !defined.isEmpty()) {
         block.unknown(key, "group", member, defined.keySet());
+      } else if (member.startsWith(GROUP + Workload.PREFIX)) {
+        block.problem(key, "a workload has no groups: name it as \"oidc:NAME\"");
       } else if (member.startsWith(GROUP)) {
         reported.add(prefixed(block, key, member.substring(GROUP.length())));
       } else {
@@ -96,7 +101,7 @@ final class Definitions {
     return new Callers(names, reported);
   }
 
-  private static String prefixed(Block block, String key, String member) {
+  private String prefixed(Block block, String key, String member) {
     int colon = member.indexOf(':');
     String name = member.substring(colon + 1);
     if (colon < 0) {
@@ -104,6 +109,8 @@ final class Definitions {
           key, Words.quoted(member) + " needs the prefix of a logon module, as in \"local:NAME\"");
     } else if (!MODULES.contains(member.substring(0, colon))) {
       block.unknown(key, "prefix", member.substring(0, colon), MODULES);
+    } else if (member.startsWith(Workload.PREFIX) && !workloads.contains(name)) {
+      block.unknown(key, "workload", name, workloads);
     } else if (!USER.matcher(name).matches()) {
       block.problem(
           key,

@@ -20,6 +20,7 @@ public final class Policy {
   private final Map<Sentence, List<Rule>> bySentence;
   private final Map<Role, Callers> roles;
   private final LogonRules logon;
+  private final DualControl control;
   private final Map<String, Product> products;
 
   Policy(
@@ -29,6 +30,7 @@ public final class Policy {
       List<Rule> rules,
       Map<Role, Callers> roles,
       LogonRules logon,
+      DualControl control,
       Map<String, Product> products) {
     this.domain = domain;
     this.serial = serial;
@@ -37,6 +39,7 @@ public final class Policy {
     this.bySentence = rules.stream().collect(Collectors.groupingBy(Rule::sentence));
     this.roles = Map.copyOf(roles);
     this.logon = logon;
+    this.control = control;
     this.products = Map.copyOf(products);
   }
 
@@ -60,6 +63,10 @@ public final class Policy {
 
   public LogonRules logon() {
     return logon;
+  }
+
+  public DualControl dualControl() {
+    return control;
   }
 
   public List<Product> products() {

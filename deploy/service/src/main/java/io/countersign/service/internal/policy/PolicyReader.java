@@ -58,14 +58,15 @@ public final class PolicyReader {
     Definitions defined = new Definitions(file);
     List<Rule> rules = rules(file, defined);
     Map<Role, Callers> roles = roles(file.block("roles"), defined);
-    LogonRules logon = logon(file.block("logon"), defined);
+    LogonRules logon = logon(file.block("logon"), defined, Workload.read(file));
+    DualControl control = DualControl.read(file.block("dual-control"), defined);
     Map<String, Product> products = ProductReader.read(file, defined);
     file.close();
     findings.throwIfAny(origin);
     Consistency.check(rules, findings);
     findings.throwIfAny(origin);
     return new Policy(
-        domain, Long.parseLong(serial), defined.labels(), rules, roles, logon, products);
+        domain, Long.parseLong(serial), defined.labels(), rules, roles, logon, control, products);
   }
 
   private static List<Rule> rules(Block file, Definitions defined) {
@@ -80,7 +81,8 @@ public final class PolicyReader {
     return rules;
   }
 
-  private static LogonRules logon(Block block, Definitions defined) {
+  private static LogonRules logon(
+      Block block, Definitions defined, Map<String, Workload> workloads) {
     Duration token =
         block.duration("token-lifetime", Duration.ofHours(1), LogonRules.LONGEST_TOKEN);
     Duration session =
@@ -91,7 +93,7 @@ public final class PolicyReader {
     String key = "replay-protection";
     Callers proving = defined.callers(block, key, block.texts(key));
     block.close();
-    return new LogonRules(token, session, proving);
+    return new LogonRules(token, session, proving, workloads);
   }
 
   private static Map<Role, Callers> roles(Block block, Definitions defined) {

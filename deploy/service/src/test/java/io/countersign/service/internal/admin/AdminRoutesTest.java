@@ -4,18 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.EncryptionMethod;
+import com.nimbusds.jose.JWEAlgorithm;
+import com.nimbusds.jose.JWEHeader;
+import com.nimbusds.jose.JWEObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDHEncrypter;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.OctetSequenceKey;
 import io.countersign.agent.internal.factor.Totp;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.audit.Usage;
 import io.countersign.service.internal.http.ServiceApi;
 import io.countersign.service.internal.keys.EngineStatus;
+import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.node.OperatedService;
 import java.net.InetAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -44,6 +55,7 @@ class AdminRoutesTest {
 
   private volatile Instant now = Instant.now();
   private OperatedService service;
+  private int serial = 1;
 
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
@@ -87,6 +99,7 @@ class AdminRoutesTest {
     JsonNode schemas = description().at("/components/schemas");
     Map.ofEntries(
             Map.entry("OperatorState", Calls.State.class),
+            Map.entry("DualControl", CriticalSettings.Report.class),
             Map.entry("AuditTrail", Audit.Trail.class),
             Map.entry("KeyVersion", Calls.Key.class),
             Map.entry("KeyVersions", Calls.Keys.class),
@@ -220,10 +233,10 @@ class AdminRoutesTest {
     assertThat(call("audit", NONE, token).at("/lines/0").asText()).contains(AUDITOR, "denied");
     assertThat(call("policy", NONE, token).get("text").asText()).contains(AUDITOR);
 
-    service.adopt(2, "\"ring:" + TestRing.REQUESTER + "\"");
+    service.adopt(++serial, "\"ring:" + TestRing.REQUESTER + "\"");
     refused("denied", () -> call("audit", NONE, token));
     assertThat(asRequester("audit", NONE).has("lines")).isTrue();
-    service.adopt(3, '"' + AUDITOR + '"');
+    service.adopt(++serial, '"' + AUDITOR + '"');
   }
 
   @Test
@@ -231,7 +244,7 @@ class AdminRoutesTest {
     X509Certificate shown = service.certificateOf("one");
 
     assertThat(call("unseal", NONE, "", shown).get("may").toString())
-        .isEqualTo("[\"state\",\"unseal\"]");
+        .isEqualTo("[\"state\",\"dual-control\",\"unseal\"]");
     refused("denied", () -> call("stop", NONE, "", shown));
     assertThat(service.life.status().ready()).isTrue();
   }
@@ -246,5 +259,48 @@ class AdminRoutesTest {
     assertThat(asRequester("rotate", invoices).get("version").asInt()).isEqualTo(version + 1);
     refused("not-found", () -> asRequester("rotate", new Calls.Rotate("other")));
     refused("denied", () -> asRequester("export", new Calls.Export("invoices", 1, "")));
+  }
+
+  private void control(String terms) throws Exception {
+    service.adopt(++serial, '"' + AUDITOR + '"', "\ndual-control { " + terms + " }");
+  }
+
+  @Test
+  void aCertificateIsOneFactorUnlessThePolicyExemptsIt() throws Exception {
+    String name = "ring:" + TestRing.REQUESTER;
+    X509Certificate own = service.certificateOf(TestRing.REQUESTER);
+    control("certificate-alone = [\"" + name + "\"]");
+    assertThat(asRequester("dual-control", NONE).at("/singleFactor/0").asText()).isEqualTo(name);
+    var accept = new Calls.Password("", "", invite(name));
+    control("certificate-alone = []");
+    asRequester("unseal", NONE);
+    refused("second-factor-needed", () -> asRequester("stop", NONE));
+    refused("second-factor-needed", () -> invite(name));
+    refused("logon-failed", () -> call("sign-in", accept, ""));
+
+    JsonNode offer = asRequester("sign-in", accept);
+    String token = answer(offer, code(offer));
+    refused("logon-failed", () -> call("stop", NONE, token));
+    refused("signed-out", () -> call("stop", NONE, token, service.certificateOf("one")));
+    assertThat(call("stop", NONE, token, own).at("/service/state").asText()).isEqualTo("stopped");
+    control("");
+  }
+
+  @Test
+  void anApprovalCoversOneImportOfOneKey() throws Exception {
+    asRequester("unseal", NONE);
+    JWEObject jwe =
+        new JWEObject(
+            new JWEHeader(JWEAlgorithm.ECDH_ES_A256KW, EncryptionMethod.A256GCM),
+            new Payload(new OctetSequenceKey.Builder(new byte[32]).build().toJSONString()));
+    jwe.encrypt(new ECDHEncrypter(ECKey.parse(asRequester("import-key", NONE).toString())));
+    var given = new Calls.Import("invoices", jwe.serialize());
+    String hash = Octets.of(given.jwe().getBytes(StandardCharsets.UTF_8)).sha256().hex();
+    control("imports = [\"invoices import 1 " + hash + "\"]");
+
+    refused("denied", () -> asRequester("import", new Calls.Import("invoices", given.jwe() + "A")));
+    assertThat(asRequester("import", given).get("imported").asBoolean()).isTrue();
+    refused("denied", () -> asRequester("import", given));
+    control("");
   }
 }

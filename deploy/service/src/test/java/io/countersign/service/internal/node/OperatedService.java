@@ -24,11 +24,13 @@ import io.countersign.service.internal.http.ServiceApi;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.TestKeys;
 import io.countersign.service.internal.logon.Authenticator;
+import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.logon.Logon;
 import io.countersign.service.internal.logon.LogonConfig;
 import io.countersign.service.internal.logon.UserFile;
 import io.countersign.service.internal.ops.Operations;
 import io.countersign.service.internal.ops.RingSignatures;
+import io.countersign.service.internal.policy.DualControl;
 import io.countersign.service.internal.policy.ExamplePolicy;
 import io.countersign.service.internal.storage.MemoryStorage;
 import java.io.IOException;
@@ -77,7 +79,10 @@ public final class OperatedService implements AutoCloseable {
     }
     Authenticator authenticator =
         new Authenticator(
-            ConfigBlocks.read("logon", "local.users-file = users", folder, LogonConfig::read),
+            new CriticalSettings(
+                ConfigBlocks.read("logon", "local.users-file = users", folder, LogonConfig::read),
+                DualControl.NO_SYSLOG,
+                () -> policy.require().dualControl()),
             this::requester,
             clock);
     Path secret = folder.resolve("passphrase");
@@ -119,10 +124,18 @@ public final class OperatedService implements AutoCloseable {
 
   /** Puts the example policy in force, with these auditors. */
   public void adopt(int serial, String auditors) throws IOException, InterruptedException {
+    adopt(serial, auditors, "");
+  }
+
+  /** The same, with further text. */
+  public void adopt(int serial, String auditors, String more)
+      throws IOException, InterruptedException {
     String text =
         ExamplePolicy.text("trial", "main", TestRing.REQUESTER)
-            .replaceFirst("(?m)^serial *= 1", "serial = " + serial)
-            .replaceFirst("(?m)^ *auditor *= .*", "  auditor = [" + auditors + "]");
+                .replaceFirst("(?m)^serial *= 1", "serial = " + serial)
+                .replaceFirst("(?m)^ *invoices *\\{", "$0 importable = true,")
+                .replaceFirst("(?m)^ *auditor *= .*", "  auditor = [" + auditors + "]")
+            + more;
     change(all -> all.with(ServiceRing.naming(text, serial)));
     policy.update(hash -> Optional.of(ServiceRing.bytes(text)));
   }

@@ -59,9 +59,12 @@ public final class TokenClaims {
         && time.asLong() <= SigningRequest.LAST_SECOND;
   }
 
-  /** Returns a claim that is a string, an integer or a boolean; otherwise the empty string. */
+  /**
+   * Returns a claim that is a string, an integer or a boolean; otherwise the empty string. A name
+   * that starts with a slash is a JSON Pointer to a nested claim.
+   */
   public String text(String name) {
-    JsonNode value = claims.path(name);
+    JsonNode value = name.startsWith("/") ? claims.at(name) : claims.path(name);
     return value.isTextual() || value.isIntegralNumber() || value.isBoolean() ? value.asText() : "";
   }
 

@@ -7,6 +7,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.service.internal.policy.ExamplePolicy;
+import io.countersign.service.internal.policy.Workload;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -54,14 +55,26 @@ final class CallerOptions {
       description = "File with the user's password, or the certificate file's (default: ask).")
   private @Nullable Path passwordFile;
 
+  @Option(
+      names = "--oidc-token-file",
+      paramLabel = "FILE",
+      description = "File with the OIDC or Kubernetes token of --user oidc:NAME.")
+  private @Nullable Path tokenFile;
+
   /** Returns the files that these options name. */
   List<Path> inputs() {
-    return Stream.of(trust, certificate, passwordFile).filter(Objects::nonNull).toList();
+    return Stream.of(trust, certificate, passwordFile, tokenFile).filter(Objects::nonNull).toList();
   }
 
   ServiceClient.Builder builder(RingOptions ring) throws IOException {
     if (user != null && certificate != null) {
       throw new CommandFailure(ExitCode.LOCAL, "use either --user or --certificate");
+    }
+    boolean workload = user != null && user.startsWith(Workload.PREFIX);
+    if (workload != (tokenFile != null) || (workload && passwordFile != null)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "a workload logs on with --user oidc:NAME and --oidc-token-file, and no password");
     }
     ServiceClient.Builder builder = ServiceClient.builder();
     String name = user;
@@ -81,6 +94,9 @@ final class CallerOptions {
     }
     if (name == null && certificate == null) {
       throw new CommandFailure(ExitCode.LOCAL, "name the caller with --user or --certificate");
+    }
+    if (tokenFile != null) {
+      return builder.oidcToken(Objects.requireNonNull(name), tokenFile);
     }
     char[] password = Passwords.read(secret, "Password", ring.isNonInteractive());
     try {

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a password from {@code --password-file}, or else from the terminal. */
-final class Passwords {
+public final class Passwords {
   private Passwords() {}
 
   @SuppressWarnings("SystemConsoleNull") // A console without a terminal reads null.
-  static char[] read(@Nullable Path file, String question, boolean nonInteractive) {
+  public static char[] read(@Nullable Path file, String question, boolean nonInteractive) {
     if (file != null) {
       return Secrets.chars(file);
     }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Manage the local users of a service on this machine.",
       "Each node has its own user file. A change counts from the next logon. Only the policy gives a"
-          + " user any right."
+          + " user any right. Under dual control it must also list the entry that 'service status' shows."
     },
     subcommands = {UserCommands.Add.class, UserCommands.Remove.class, UserCommands.Listing.class},
     mixinStandardHelpOptions = true)

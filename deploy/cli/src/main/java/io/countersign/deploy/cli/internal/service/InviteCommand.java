@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     name = "invite",
     description = {
       "Print a link with which an operator sets up a second factor.",
-      "The link works once, for one day, and only with the operator's password. The policy must"
+      "The link works once, for one day, and only with the operator's password or certificate. The policy must"
           + " give the operator a role.",
       "Example: countersign service invite local:demo"
     })

@@ -10,6 +10,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.keys.EngineStatus;
+import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.node.Status;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,8 +76,20 @@ final class StateCommands {
       }
       text.add("  audit    " + describe(report.audit()));
       report.engines().forEach(engine -> text.add("  engine   " + describe(engine)));
+      text.addAll(describe(report.dualControl()));
       print(report, text);
       return status.ready() ? ExitCode.DONE : ExitCode.CANNOT_SUCCEED;
+    }
+
+    private static List<String> describe(CriticalSettings.Report control) {
+      List<String> text = new ArrayList<>();
+      control.problems().forEach(problem -> text.add("  problem  " + problem));
+      control.singleFactor().forEach(name -> text.add("  control  no second factor for " + name));
+      if (!control.uncontrolled().isEmpty()) {
+        text.add("  control  not yet under dual control; the policy's block dual-control lacks:");
+        control.uncontrolled().forEach(line -> text.add("             " + line));
+      }
+      return text.isEmpty() ? List.of("  control  all under dual control") : text;
     }
 
     private static String describe(Audit.Trail trail) {

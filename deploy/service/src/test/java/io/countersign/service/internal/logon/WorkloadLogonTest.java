@@ -1,0 +1,117 @@
+package io.countersign.service.internal.logon;
+
+import static io.countersign.service.internal.logon.Fixtures.NOW;
+import static io.countersign.service.internal.logon.Fixtures.PEER;
+import static io.countersign.service.internal.logon.Fixtures.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.testing.MockIssuer;
+import io.countersign.service.internal.keys.KeyServer;
+import io.countersign.service.internal.keys.TestKeys;
+import io.countersign.service.internal.policy.Caller;
+import io.countersign.service.internal.policy.PolicyReader;
+import io.countersign.service.internal.storage.MemoryStorage;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class WorkloadLogonTest {
+  private static final MockIssuer ISSUER = new MockIssuer();
+  private static final String POLICY =
+      """
+      domain = test, serial = 1, rules = [], groups { apps = ["oidc:billing"] }
+      issuers { cluster { url = "https://ci.example", keys = [{"kid":"mock","n":"%s"}] } }
+      workloads { billing { issuer = cluster, audience = crypto, claims = ["/kubernetes.io/namespace=shop"] } }
+      """
+          .formatted(
+              Base64.getUrlEncoder()
+                  .withoutPadding()
+                  .encodeToString(
+                      new BigInteger(ISSUER.identity().keys().get("mock"), 16).toByteArray()));
+
+  private final KeyServer keys = TestKeys.open(new MemoryStorage());
+  private final Logon logon =
+      new Logon(
+          Fixtures.authenticator(Path.of(""), ""),
+          "test",
+          "node",
+          () -> PolicyReader.parse(POLICY),
+          keys,
+          Clock.fixed(NOW, ZoneOffset.UTC));
+
+  @AfterEach
+  void close() {
+    logon.close();
+    keys.close();
+  }
+
+  private static String token(
+      MockIssuer issuer, Instant from, String namespace, String... audiences) throws Exception {
+    return issuer.token(
+        "",
+        from,
+        Map.of("aud", List.of(audiences), "kubernetes.io", Map.of("namespace", namespace)));
+  }
+
+  private Issued logOn(String name, String token) {
+    return logon.logon(PEER, Credentials.parse(Json.write(Map.of("name", name, "token", token))));
+  }
+
+  @Test
+  void aKubernetesTokenGivesASessionThatEndsWithIt() throws Exception {
+    String token = token(ISSUER, NOW, "shop", "crypto");
+    Session session = logon.verify(logOn("oidc:billing", token).token(), PEER, null);
+    assertThat(session.caller()).isEqualTo(Caller.named("oidc:billing"));
+    assertThat(session.expires()).isEqualTo(NOW.plusSeconds(300));
+    assertFails("logon-failed", () -> logOn("oidc:other", token));
+    assertFails("bad-request", () -> logOn("local:billing", token));
+  }
+
+  @Test
+  void otherTokensAreRefusedWithTheirCauseAndThrottled() throws Exception {
+    Map.of(
+            token(ISSUER, NOW, "other", "crypto"),
+            "lacks a claim",
+            token(ISSUER, NOW, "shop", "crypto", "api"),
+            "audience",
+            token(ISSUER, NOW.minusSeconds(300), "shop", "crypto"),
+            "expired",
+            token(new MockIssuer(), NOW, "shop", "crypto"),
+            "no key of its issuer",
+            "text",
+            "no RS256 ID token")
+        .forEach(
+            (token, why) ->
+                assertThatThrownBy(() -> logOn("oidc:billing", token)).hasMessageContaining(why));
+    assertFails("throttled", () -> logOn("oidc:billing", "text"));
+  }
+
+  @Test
+  void mistakesInThePolicyAreRefused() {
+    Map.of(
+            POLICY.replace("=shop", "=*"),
+            "NAME=VALUE",
+            POLICY.replace("\"/kubernetes.io/namespace=shop\"", ""),
+            "any token",
+            POLICY.replace("audience = crypto,", ""),
+            "audience is missing",
+            POLICY.replace("= cluster", "= other"),
+            "unknown issuer",
+            POLICY.replace("oidc:billing", "oidc:other"),
+            "unknown workload",
+            POLICY.replace("\"n\":\"", "\"n\":\"!"),
+            "RSA modulus")
+        .forEach(
+            (text, why) ->
+                assertThatThrownBy(() -> PolicyReader.parse(text)).hasMessageContaining(why));
+  }
+}
