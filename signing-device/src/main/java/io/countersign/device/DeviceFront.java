@@ -189,8 +189,8 @@ final class DeviceFront {
         fromDevice(opened, net.sealed(), now);
       } else if (opened.message() instanceof DeviceProtocol.RouteHop route) {
         relay.route(opened.from(), route);
-      } else if (opened.message() instanceof DeviceProtocol.SignHop hop
-          && net.sealed().length() <= HopRelay.BYTES_MAX) {
+      } else if (opened.message() instanceof DeviceProtocol hop
+          && HopRelay.isHop(hop, net.sealed())) {
         relay.askedByCoordinator(opened.from(), hop);
         forward(opened.from(), hop, InboundBudget.cost(net.sealed()), now);
       } else if (opened.message() instanceof DeviceProtocol.NextRecord next) {
@@ -220,8 +220,7 @@ final class DeviceFront {
   /** A hop without a route is logged, but is no threat: a restart forgets routes. */
   private void fromDevice(EnvelopeOpener.Opened opened, SealedEnvelope sealed, Instant now) {
     String from = opened.from();
-    if (!(opened.message() instanceof DeviceProtocol.SignHop hop)
-        || sealed.length() > HopRelay.BYTES_MAX) {
+    if (!(opened.message() instanceof DeviceProtocol hop) || !HopRelay.isHop(hop, sealed)) {
       unreadable("envelope:from", from + " is a device, and may send only a hop", now);
     } else if (relay.admit(from, hop)) {
       forward(from, hop, InboundBudget.cost(sealed), now);

@@ -36,6 +36,7 @@ class HandlersTest {
             DeviceProtocol.HopSigned.class,
             DeviceProtocol.RouteHop.class, // The front keeps routes.
             DeviceProtocol.RoutedHop.class,
+            DeviceProtocol.RoutedPartial.class,
             DeviceProtocol.RoutedRefusal.class,
             DeviceProtocol.Proved.class,
             DeviceProtocol.Vetoed.class,

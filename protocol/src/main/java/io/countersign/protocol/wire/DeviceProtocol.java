@@ -141,9 +141,9 @@ public sealed interface DeviceProtocol extends WireMessage {
       implements DeviceProtocol, Act {}
 
   /**
-   * Lets a device take one {@link SignHop} from the signer before it, and has it send one to the
-   * signer after it. It has no reply of its own. Sent only to devices with a separate message
-   * server that announce format version 4.
+   * Lets a device take one {@link SignHop} or {@link SignPartially} from the signer before it, and
+   * has it send one to the signer after it. It has no reply of its own. Sent only to devices with a
+   * separate message server that announce format version 4.
    *
    * @param previous a device's name; empty if the coordinator will ask
    * @param next a device's name; empty if the result goes only to the coordinator
@@ -162,6 +162,12 @@ public sealed interface DeviceProtocol extends WireMessage {
       earlier = List.copyOf(earlier);
     }
   }
+
+  /**
+   * A partial signature of the additive chain, whose device has sent the {@link SignPartially} on
+   * to the next signer. That one needs no earlier value.
+   */
+  record RoutedPartial(PartiallySigned signed) implements DeviceProtocol {}
 
   /** A refusal of the hops that the previous signer sent, with those hops. */
   record RoutedRefusal(List<Hop> earlier, Refused refused) implements DeviceProtocol {

@@ -36,6 +36,9 @@ public record Subject(Octets request, int attempt) {
     if (message instanceof DeviceProtocol.RoutedHop m) {
       return of(m.signed());
     }
+    if (message instanceof DeviceProtocol.RoutedPartial m) {
+      return of(m.signed());
+    }
     if (message instanceof DeviceProtocol.RoutedRefusal m) {
       return of(m.refused());
     }

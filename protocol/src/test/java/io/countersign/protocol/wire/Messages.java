@@ -117,6 +117,8 @@ final class Messages {
                 List.of(new Hop(3, Y, Octets.EMPTY, SIGNATURE)),
                 new HopSigned(REQUEST, 1, HEADER, new Hop(1, Y, Octets.EMPTY, SIGNATURE)),
                 false),
+            new DeviceProtocol.RoutedPartial(
+                new PartiallySigned(REQUEST, 1, HEADER, 3, Y, SIGNATURE)),
             new DeviceProtocol.RoutedRefusal(
                 List.of(new Hop(3, Y, Octets.EMPTY, SIGNATURE)),
                 new Refused(REQUEST, 1, "basalt", Refusal.busy("full", 20))),

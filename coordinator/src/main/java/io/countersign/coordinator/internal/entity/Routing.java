@@ -24,6 +24,9 @@ final class Routing {
     if (message instanceof DeviceProtocol.RoutedHop m) {
       return requestOf(m.signed());
     }
+    if (message instanceof DeviceProtocol.RoutedPartial m) {
+      return requestOf(m.signed());
+    }
     if (message instanceof DeviceProtocol.RoutedRefusal m) {
       return requestOf(m.refused());
     }

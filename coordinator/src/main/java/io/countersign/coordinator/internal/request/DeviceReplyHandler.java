@@ -36,7 +36,10 @@ final class DeviceReplyHandler {
       signer(step, from, m.attempt(), m.header(), m.device()).ifPresent(i -> onVoted(step, i, m));
     } else if (message instanceof DeviceProtocol.PartiallySigned m) {
       signer(step, from, m.attempt(), m.header(), m.device())
-          .ifPresent(i -> ParallelRound.onPartial(step, i, m));
+          .ifPresent(i -> ParallelRound.onPartial(step, i, m, /* passedOn= */ false));
+    } else if (message instanceof DeviceProtocol.RoutedPartial m) {
+      signer(step, from, m.signed().attempt(), m.signed().header(), m.signed().device())
+          .ifPresent(i -> ParallelRound.onPartial(step, i, m.signed(), /* passedOn= */ true));
     } else if (message instanceof DeviceProtocol.HopSigned m) {
       signer(step, from, m.attempt(), m.header(), m.hop().device())
           .ifPresent(i -> SerialRound.onHop(step, i, m));

@@ -34,7 +34,7 @@ final class ParallelRound {
     RequestEvent.AttemptPlanned plan = Attempts.plan(step.stored());
     List<Integer> asked =
         step.resolved().mode() == SigningMode.SERIAL
-            ? List.of(plan.order().get(partials.size()))
+            ? List.of(nextInChain(step, partials))
             : plan.signers();
     Attempts.ask(
         step,
@@ -42,7 +42,19 @@ final class ParallelRound {
             votes, Attempts.all(step, asked, step.limits().partialDeadline()), partials));
   }
 
-  static void onPartial(TransitionBuilder step, int device, PartiallySigned message) {
+  private static int nextInChain(
+      TransitionBuilder step, Map<Integer, RequestEvent.Partial> partials) {
+    return Attempts.plan(step.stored()).order().stream()
+        .filter(device -> !partials.containsKey(device))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /**
+   * @param passedOn true if the device has asked the next signer itself
+   */
+  static void onPartial(
+      TransitionBuilder step, int device, PartiallySigned message, boolean passedOn) {
     if (!(step.progress().phase() instanceof Phase.Releasing phase)) {
       return;
     }
@@ -51,7 +63,7 @@ final class ParallelRound {
     RequestEvent.Partial before = phase.partials().get(device);
     // A device seals a partial decryption again for each repeat, so those bytes differ.
     if (before == null
-        ? !phase.waiting().containsKey(device)
+        ? !phase.waiting().containsKey(device) && !RoutedHops.isRouted(step, device)
         : before.y().equals(partial.y()) || step.resolved().isUnwrap()) {
       return;
     }
@@ -77,6 +89,9 @@ final class ParallelRound {
     step.phase(next);
     if (next.partials().size() == Attempts.plan(step.stored()).signers().size()) {
       combine(step, next);
+    } else if (next.waiting().isEmpty() && passedOn && RoutedHops.isRouted(step, device)) {
+      Pending pending = RoutedHops.awaited(step, step.limits().partialDeadline());
+      step.phase(next.waitingFor(Map.of(nextInChain(step, next.partials()), pending)));
     } else if (next.waiting().isEmpty()) {
       askNext(step, next.votes(), next.partials());
     }

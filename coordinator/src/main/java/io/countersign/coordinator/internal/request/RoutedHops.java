@@ -46,10 +46,19 @@ final class RoutedHops {
 
   /** Returns how much longer than usual a signer may take, because its input may have been lost. */
   static Duration allowance(TransitionBuilder step, int device) {
-    return step.progress().phase() instanceof Phase.Chaining
-            && hasRoute(step, position(step, device))
+    return !(step.progress().phase() instanceof Phase.Voting) && isRouted(step, device)
         ? FALLBACK
         : Duration.ZERO;
+  }
+
+  static boolean isRouted(TransitionBuilder step, int device) {
+    return hasRoute(step, position(step, device));
+  }
+
+  /** Returns the wait for a signer whom the previous one has asked. */
+  static Pending awaited(TransitionBuilder step, Duration deadline) {
+    Instant fallback = step.now().plus(FALLBACK);
+    return new Pending(step.now(), fallback.plus(deadline), fallback, false, false);
   }
 
   static void onHop(TransitionBuilder step, int device, RoutedHop report) {
@@ -63,9 +72,7 @@ final class RoutedHops {
       SerialRound.proceed(step, phase.votes(), hops);
       return;
     }
-    Instant fallback = step.now().plus(FALLBACK);
-    Pending pending =
-        new Pending(step.now(), fallback.plus(step.limits().hopDeadline()), fallback, false, false);
+    Pending pending = awaited(step, step.limits().hopDeadline());
     int next = Attempts.plan(step.stored()).order().get(hops.size());
     step.phase(new Phase.Chaining(phase.votes(), hops, Map.of(next, pending)));
   }
@@ -115,7 +122,7 @@ final class RoutedHops {
     if (areSigned(step, hops)) {
       for (int at = 0; at < phase.hops().size(); at++) {
         if (!hops.get(at).y().equals(phase.hops().get(at).y())) {
-          Attempts.failBecauseOf(step, hops.get(at).device(), "hop:conflict");
+          Attempts.failBecauseOf(step, hops.get(at).device(), "hop:two");
           return false;
         }
       }
@@ -154,7 +161,8 @@ final class RoutedHops {
   }
 
   private static boolean hasRoute(TransitionBuilder step, int at) {
-    return step.resolved().headerMode() == SigningMode.SERIAL
+    return step.resolved().mode() == SigningMode.SERIAL
+        && !step.resolved().isUnwrap()
         && Attempts.plan(step.stored()).attempt() == 1
         && !splitDevice(step, at).isEmpty()
         && !(splitDevice(step, at - 1).isEmpty() && splitDevice(step, at + 1).isEmpty());

@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.FakeDevice;
 import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.Hop;
 import io.countersign.protocol.wire.DeviceProtocol.HopSigned;
+import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
 import io.countersign.protocol.wire.DeviceProtocol.Refused;
 import io.countersign.protocol.wire.DeviceProtocol.RouteHop;
 import io.countersign.protocol.wire.DeviceProtocol.RoutedHop;
+import io.countersign.protocol.wire.DeviceProtocol.RoutedPartial;
 import io.countersign.protocol.wire.DeviceProtocol.RoutedRefusal;
 import io.countersign.protocol.wire.DeviceProtocol.SignHop;
 import io.countersign.protocol.wire.Refusal;
@@ -95,7 +100,7 @@ class RoutedHopsTest {
     reportFirst(true);
     reportSecond(right);
     assertThat(bench.lastEvent(RequestEvent.AttemptFailed.class).excluded())
-        .containsExactly(new RequestEvent.Exclusion(right.device(), "hop:conflict", true));
+        .containsExactly(new RequestEvent.Exclusion(right.device(), "hop:two", true));
   }
 
   @Test
@@ -120,6 +125,37 @@ class RoutedHopsTest {
         second.name(),
         new RoutedRefusal(List.of(hop), new Refused(start.request(), 1, second.name(), refusal)));
     assertThat(bench.questions().get(second.name())).isEqualTo(after(hop));
+  }
+
+  @Test
+  void aResharedKeysSignersAskEachOtherWithTheSameFallback() {
+    TestRing made = TestRing.split(2, 2);
+    new TestPeople(made).take(made.ring(), RingChange.of(made.ring()).refresh(TestRing.MAIN));
+    TestResharing resharing = new TestResharing(made);
+    resharing.commit(made.ring(), TestRing.MAIN);
+    for (boolean lost : List.of(true, false)) {
+      RequestBench chain = new RequestBench(made);
+      chain.devices.forEachName(name -> chain.devices.get(name).useSharesOf(resharing));
+      chain.submit("serial");
+      chain.agree(1);
+      chain.agree(2);
+      chain.answerAll();
+      String one = "device-" + chain.plan().order().get(0);
+      String two = "device-" + chain.plan().order().get(1);
+      DeviceProtocol release = chain.questions().get(one);
+      if (!lost) {
+        chain.answer(two, chain.devices.get(two).answer(release)); // It overtakes the first.
+      }
+      chain.answer(
+          one, new RoutedPartial((PartiallySigned) chain.devices.get(one).answer(release)));
+      assertThat(chain.questions().names()).isEmpty();
+      if (lost) {
+        chain.tick(RoutedHops.FALLBACK);
+        chain.answerAll();
+      }
+      chain.compute();
+      assertThat(chain.lastEvent(RequestEvent.Signed.class).attempt()).isEqualTo(1);
+    }
   }
 
   private Hop reportFirst(boolean passedOn) {

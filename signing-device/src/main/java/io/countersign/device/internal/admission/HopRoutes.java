@@ -33,6 +33,10 @@ public final class HopRoutes {
     }
   }
 
+  public boolean has(Subject attempt) {
+    return routes.containsKey(attempt);
+  }
+
   /** Returns the route's coordinator, once, if this device is the previous signer. */
   public Optional<String> admit(Subject attempt, String device) {
     Route route = routes.get(attempt);
