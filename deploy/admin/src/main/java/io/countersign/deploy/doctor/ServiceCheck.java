@@ -67,6 +67,7 @@ final class ServiceCheck {
       StatusView status = api.status();
       List<Diagnosis> parts = new ArrayList<>(of(status));
       parts.addAll(custody(api, status, keys.ring()));
+      parts.addAll(servers(status, keys.ring()));
       parts.addAll(CaCheck.of(api, keys.ring()));
       parts.addAll(IssuerCheck.of(keys.ring()));
       Instant soon = clock.instant().plus(SOON);
@@ -120,6 +121,22 @@ final class ServiceCheck {
       parts.addAll(CustodyCheck.copies(ring));
     }
     return parts;
+  }
+
+  /** Names the message servers of silent devices, because either of the two may be down. */
+  private static List<Diagnosis> servers(StatusView status, Ring ring) {
+    return status.devices().stream()
+        .filter(device -> device.state().equals("down"))
+        .flatMap(device -> ring.messageServerOf(device.name()).stream())
+        .filter(server -> !server.revoked())
+        .map(
+            server ->
+                Diagnosis.of(
+                    "message server " + server.name(),
+                    Verdict.NOTE,
+                    "its device answers only through it: check that it runs at %s. If it is new, run countersign node install with the welcome file on both machines, and restart both nodes"
+                        .formatted(server.address())))
+        .toList();
   }
 
   /** Takes later records, such as that of a scheduled refresh, without storing them. */
