@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Optional;
+import org.bouncycastle.asn1.x509.Extension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * thing that this key signs. Every byte follows from the current record, so a requester chooses
  * nothing but the member, and the certificate states nothing that the record does not.
  *
+ * @param member a name, or {@link #share} for the certificate of a device's verification keys
  * @param toBeSigned the TBSCertificate, DER
  */
 public record MemberCertificate(String member, Octets toBeSigned) {
@@ -28,7 +30,7 @@ public record MemberCertificate(String member, Octets toBeSigned) {
   /** The name of such a request is this prefix and the name of the member. */
   public static final String NAME_PREFIX = "certificate-of-";
 
-  private static final String CHECK = "content:certificate";
+  static final String CHECK = "content:certificate";
 
   private static final int SERIAL_DIGITS = 32;
 
@@ -44,16 +46,15 @@ public record MemberCertificate(String member, Octets toBeSigned) {
         ring.formatVersion() >= AccessPolicy.RECORD_VERSION,
         "the admin key issues certificates only once the ring has records of version 3: add a"
             + " member first");
+    int dot = member.indexOf('.');
+    if (dot >= 0) {
+      String device = member.substring(0, dot);
+      Extension shares = ShareStatement.of(ring, device, member.substring(dot + 1));
+      return ofParty(ring, ring.party(device).orElseThrow(), "share", member, shares);
+    }
     Optional<Ring.Party> party = ring.party(member);
     if (party.isPresent()) {
-      Ring.Party found = party.get();
-      require(!ring.revokes(member), member + " is revoked and gets no certificate");
-      return derive(
-          ring,
-          new Certificates.Holder(
-              ring.name(), found.role().label(), member, Octets.of(found.identity().spki())),
-          found.tls().getNotBefore().toInstant().getEpochSecond(),
-          found.tls().getNotAfter().toInstant().getEpochSecond());
+      return ofParty(ring, party.get(), party.get().role().label(), member);
     }
     Optional<Ring.Agent> agent = ring.agent(member);
     require(
@@ -67,6 +68,22 @@ public record MemberCertificate(String member, Octets toBeSigned) {
             ring.name(), "agent", member, Octets.of(found.userKey().getEncoded())),
         enrolled(ring, member),
         found.notAfter());
+  }
+
+  /** Returns the name under which a device's shares of a key are certified. No member has a dot. */
+  public static String share(String device, String key) {
+    return device + "." + key;
+  }
+
+  private static MemberCertificate ofParty(
+      Ring ring, Ring.Party party, String unit, String name, Extension... facts) {
+    require(!ring.revokes(party.name()), party.name() + " is revoked and gets no certificate");
+    return derive(
+        ring,
+        new Certificates.Holder(ring.name(), unit, name, Octets.of(party.identity().spki()))
+            .stating(facts),
+        party.tls().getNotBefore().toInstant().getEpochSecond(),
+        party.tls().getNotAfter().toInstant().getEpochSecond());
   }
 
   /**

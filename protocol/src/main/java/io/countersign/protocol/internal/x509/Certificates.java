@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1EncodableVector;
 import org.bouncycastle.asn1.ASN1Encoding;
@@ -65,7 +66,16 @@ public final class Certificates {
    * @param unit the organizational unit, such as {@code authority}, {@code device} or {@code agent}
    * @param spki SubjectPublicKeyInfo, DER
    */
-  public record Holder(String ring, String unit, String name, Octets spki) {
+  public record Holder(String ring, String unit, String name, Octets spki, List<Extension> facts) {
+    public Holder(String ring, String unit, String name, Octets spki) {
+      this(ring, unit, name, spki, List.of());
+    }
+
+    /** Returns a copy whose certificate has these further extensions. */
+    public Holder stating(Extension... extensions) {
+      return new Holder(ring, unit, name, spki, List.of(extensions));
+    }
+
     public Octets serial() {
       return Octets.ofHex(spki.sha256().hex().substring(0, 32));
     }
@@ -128,6 +138,7 @@ public final class Certificates {
           Extension.authorityKeyIdentifier,
           false,
           new AuthorityKeyIdentifier(issuer.serial().toByteArray()));
+      subject.facts().forEach(extensions::addExtension);
       made.setExtensions(extensions.generate());
     } catch (IOException e) {
       throw new UncheckedIOException("an extension has no encoding", e);

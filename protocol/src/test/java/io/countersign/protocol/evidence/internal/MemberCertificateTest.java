@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.internal.x509.RingExtensions;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -87,5 +88,44 @@ class MemberCertificateTest {
     people.take(ring, RingChange.of(ring).revoke("ada"));
     assertThatThrownBy(() -> MemberCertificate.require(ring, good, ada))
         .hasMessageContaining("revoked");
+  }
+
+  @Test
+  void certifiesExactlyOneDevicesVerificationKeys() throws GeneralSecurityException {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    MemberCertificate share =
+        MemberCertificate.of(ring, MemberCertificate.share("device-2", TestRing.MAIN));
+    Octets content = share.toBeSigned();
+    MemberCertificate.require(ring, request(share.requestName(), content), content);
+
+    String stated =
+        Octets.of(
+                Certificates.read(share.signed(content))
+                    .getExtensionValue(RingExtensions.SHARES.oid()))
+            .hex();
+    assertThat(ring.key(TestRing.MAIN).orElseThrow().families().values())
+        .isNotEmpty()
+        .allSatisfy(
+            sharing -> {
+              for (int row = 0; row < sharing.verificationValues().size(); row++) {
+                assertThat(sharing.verificationValues().get(row))
+                    .filteredOn(value -> stated.contains(value.toString(16)))
+                    .containsExactly(sharing.verificationValue(row, 2));
+              }
+            });
+    for (String other :
+        List.of(
+            "device-1.main",
+            "device-2.swa",
+            "device-2.none",
+            "device-2.",
+            "ada.main",
+            "device-2")) {
+      assertThatThrownBy(
+              () ->
+                  MemberCertificate.require(
+                      ring, request("certificate-of-" + other, content), content))
+          .hasMessageContaining("content:certificate");
+    }
   }
 }

@@ -4,10 +4,12 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.policy.MemberCertificates;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.protocol.evidence.internal.MemberCertificate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,6 +43,12 @@ public final class CertificateCommand implements Callable<Integer> {
       description = "The file to write, or - for standard output.")
   private String output = "";
 
+  @Option(
+      names = "--share",
+      paramLabel = "KEY",
+      description = "Certify the verification keys of this device's current shares of KEY.")
+  private @Nullable String share;
+
   @Option(names = "--force", description = "Replace the file if it exists.")
   private boolean force;
 
@@ -49,8 +57,9 @@ public final class CertificateCommand implements Callable<Integer> {
     OutputFile file =
         OutputFile.of(output, OutputFile.Existing.forced(force), List.of())
             .apartFromJson(options.json());
+    String subject = share == null ? name : MemberCertificate.share(name, share);
     return change.run(
         options,
-        updater -> updater.run(() -> MemberCertificates.issue(updater, Map.of(name, file))));
+        updater -> updater.run(() -> MemberCertificates.issue(updater, Map.of(subject, file))));
   }
 }
