@@ -45,6 +45,8 @@ say "a card of another model: $(grep -o 'boris was made.*' "$work/err" | tail -1
 card boris "Card 5" 6
 expect 0 "$countersign" ceremony run "$work/made.conf" --made "$made" --accept-roster 2>"$work/err"
 transcript=$(ls -t "$COUNTERSIGN_HOME"/ceremonies/made-*/transcript | head -1)
-expect 0 "$countersign" ceremony verify "$transcript" >"$work/proven"
+expect 0 "$countersign" ceremony verify "$transcript" --certificates "$work/certificates" >"$work/proven"
 grep 'manufacturers certify' "$work/proven" | sed 's/^/   | /'
 grep -q 'certify the cards: .*ada acme Card 5 (serial 3)' "$work/proven" || fail "the transcript: $(cat "$work/proven")"
+openssl x509 -in "$work/certificates/temporary/ada.pem" -noout -text -certopt ext_parse >"$work/temporary"
+tr -d '\n' <"$work/temporary" | grep -q ':acme .*:Card 5 .*:3 .*:rsaEncryption' || fail "the temporary certificate: $(cat "$work/temporary")"

@@ -3,11 +3,15 @@ package io.countersign.protocol.ceremony;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.internal.ManufacturerChain;
+import io.countersign.protocol.internal.x509.RingExtensions;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /**
  * A verified manufacturer's attestation of a device or card; see {@link ManufacturerChain}.
@@ -15,10 +19,10 @@ import java.util.Optional;
  * @param manufacturer the manufacturer's name in the plan
  * @param model a model that the plan approves
  * @param serial the unit's serial number; empty if the certificate has none
- * @param unitKeyHash SHA-256 of the key that the manufacturer certified; no two parties or
+ * @param unitKey SubjectPublicKeyInfo of the key that the manufacturer certified; no two parties or
  *     approvers may share it
  */
-record Attestation(String manufacturer, String model, String serial, Octets unitKeyHash) {
+record Attestation(String manufacturer, String model, String serial, Octets unitKey) {
   private static final String CHECK = "ceremony:manufacturer";
 
   /** The kinds of hardware that can be attested. */
@@ -70,7 +74,7 @@ record Attestation(String manufacturer, String model, String serial, Octets unit
         new ManufacturerChain(CHECK, makers, Instant.ofEpochSecond(plan.issued()))
             .verify(whose, spki, chain);
     return Optional.of(
-        new Attestation(unit.manufacturer(), unit.model(), unit.serial(), unit.keyHash()));
+        new Attestation(unit.manufacturer(), unit.model(), unit.serial(), unit.key()));
   }
 
   /**
@@ -84,9 +88,18 @@ record Attestation(String manufacturer, String model, String serial, Octets unit
     made.forEach(
         (other, known) ->
             require(
-                !known.unitKeyHash().equals(unitKeyHash),
+                !known.unitKey().equals(unitKey),
                 "%s and %s present the same %s".formatted(other, whose, this)));
     made.put(whose, this);
+  }
+
+  /** Returns these facts as an extension of the owner's temporary certificate. */
+  Extension extension() {
+    return RingExtensions.HARDWARE.of(
+        new DERUTF8String(manufacturer),
+        new DERUTF8String(model),
+        new DERUTF8String(serial),
+        SubjectPublicKeyInfo.getInstance(unitKey.toByteArray()));
   }
 
   /** Returns a text such as {@code Acme HSM 2 (serial 17)}. */

@@ -153,6 +153,11 @@ final class TemporaryCertificates {
     }
     plan.seats(Role.DEVICE).forEach(seat -> subjects.add(members.deviceHolder(seat.name())));
     plan.distinctAgents().forEach(agent -> subjects.add(members.agentHolder(agent)));
+    subjects.replaceAll(
+        subject ->
+            Optional.ofNullable(members.made().get(subject.name()))
+                .map(unit -> subject.stating(unit.extension()))
+                .orElse(subject));
     if (issuer.isCard()) {
       subjects.add(issuer.holder());
     }
@@ -180,7 +185,10 @@ final class TemporaryCertificates {
     String whose = subject.name();
     try {
       X509Certificate read = Certificates.read(certificate);
-      if (Octets.of(read.getTBSCertificate()).equals(issuer.toBeSigned(plan, subject))) {
+      Octets signed = Octets.of(read.getTBSCertificate());
+      // The transcripts of releases up to 0.2.0 have certificates that name no hardware.
+      if (signed.equals(issuer.toBeSigned(plan, subject))
+          || signed.equals(issuer.toBeSigned(plan, subject.stating()))) {
         read.verify(
             KeyFactory.getInstance(issuer.isCard() ? "RSA" : "EC")
                 .generatePublic(new X509EncodedKeySpec(issuer.holder().spki().toByteArray())));

@@ -54,9 +54,13 @@ public record ManufacturerChain(String check, List<Maker> makers, Instant at) {
    * A certified piece of hardware.
    *
    * @param serial empty if the certificate has none
-   * @param keyHash SHA-256 of the key that the manufacturer certified
+   * @param key SubjectPublicKeyInfo of the key that the manufacturer certified
    */
-  public record Unit(String manufacturer, String model, String serial, Octets keyHash) {}
+  public record Unit(String manufacturer, String model, String serial, Octets key) {
+    public Octets keyHash() {
+      return key.sha256();
+    }
+  }
 
   /**
    * Verifies a key's chain.
@@ -112,8 +116,7 @@ public record ManufacturerChain(String check, List<Maker> makers, Instant at) {
             "by %s, but its model is '%s'; approved are %s"
                 .formatted(one.name(), Name.printable(model), one.models()));
       } else {
-        return new Unit(
-            one.name(), model, subject(named, BCStyle.SERIALNUMBER), key(named).sha256());
+        return new Unit(one.name(), model, subject(named, BCStyle.SERIALNUMBER), key(named));
       }
     }
     throw refused(whose + " was made by no approved manufacturer: " + String.join("; ", reasons));
@@ -145,12 +148,13 @@ public record ManufacturerChain(String check, List<Maker> makers, Instant at) {
   }
 
   /** A model may also be spelled with the escapes of RFC 4514, as stored plans had to. */
-  private static boolean isApproved(String model, List<String> approved) {
+  public static boolean isApproved(String model, List<String> approved) {
     return approved.contains(model)
         || approved.contains(IETFUtils.valueToString(new DERUTF8String(model)));
   }
 
-  private static String subject(X509Certificate certificate, ASN1ObjectIdentifier attribute) {
+  /** Returns an attribute of the subject, or the empty string unless there is exactly one. */
+  static String subject(X509Certificate certificate, ASN1ObjectIdentifier attribute) {
     List<ASN1Encodable> found =
         Stream.of(
                 X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()).getRDNs())
