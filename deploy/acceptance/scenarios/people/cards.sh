@@ -27,5 +27,22 @@ says 1 'several tokens' cs card show --card pkcs11:
 must pkcs11-tool --module "$softhsm" --token-label 'my token' --pin "$(cat "$people/bo.pin")" -O --type privkey
 [ "$(grep -c 'always sensitive, never extractable, local' said)" -eq 2 ] || fail "$(cat said)"
 says 0 RSA-2048 at dee card adopt dee --token pkcs11:token=piv --output "$people/dee.enrol"
+
+# A manufacturer has put a certified key on each token, and that key certifies the user's. bo enrols with both now, and dee later.
+must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout "$work/acme.key" -out "$work/acme.pem" -subj /O=Acme -days 2
+# manufacture NAME TOKEN
+manufacture() {
+  local token=(pkcs11-tool --module "$softhsm" --token-label "$2" --pin "$(cat "$people/$1.pin")" --id f9 --label unit)
+  must openssl req -newkey rsa:2048 -nodes -keyout unit.key -out unit.pem -subj "/CN=Key 5/serialNumber=$1" -CA "$work/acme.pem" -CAkey "$work/acme.key"
+  must "${token[@]}" --write-object unit.key --type privkey
+  must "${token[@]}" --write-object unit.pem --type cert
+  sed '/^-----/d' "$people/$1.enrol" | tr -d '\n' | cut -d. -f2 | tr _- /+ | jq -Rr '@base64d | fromjson.userKey | ascii_upcase' |
+    basenc --base16 -d | openssl pkey -pubin -inform der -out user.pem
+  openssl x509 -new -force_pubkey user.pem -subj /CN=slot -CA unit.pem -CAkey unit.key | cat - unit.pem >"$people/$1.chain"
+}
+manufacture bo 'my token'
+manufacture dee piv
+says 1 'the chain must lead' at dee card enrol --card-signature
+must at bo card enrol --chain "$people/bo.chain" --card-signature --output "$people/bo.enrol" --force
 new_cards cy
 cheapen ada cy

@@ -8,7 +8,7 @@ file=$(document)
 id=$(ask sign "$file" --key nightly)
 approve "$id" ada dee
 says 4 'waits for bo, cy' cs sign "$file" --key nightly --wait 1
-approve "$id" cy
+approve "$id" bo
 must cs sign "$file" --key nightly --evidence --wait "$limit"
 verifies "$file" nightly.pem
 # Each later approval at a device signs the one before it.
@@ -21,8 +21,14 @@ id=$(ask key settings nightly --veto)
 approved key settings nightly --no-chained --replace-pending
 approved key quorum nightly 2
 
-must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout acme.key -out acme.pem -subj /O=Acme -days 2
-approved ring manufacturer add acme acme.pem --card-model 'Key 5=FIPS 140-3'
+must openssl req -new -key "$work/acme.key" -CA "$work/acme.pem" -CAkey "$work/acme.key" -subj '/CN=Key 5/description=FIPS 140-3' -out key5.pem
+acme=(ring manufacturer add acme "$work/acme.pem" --security-certificate key5.pem --card-signature)
+says 3 "certifies 'Key 5' to 'FIPS 140-3'" cs "${acme[@]}" --card-model 'Key 5=EAL 7'
+approved "${acme[@]}" --card-model 'Key 5'
+says 0 'Key 5 certified to FIPS 140-3 with card signatures' cs member list
+# From here on, devices count the approvals of dee only with the signatures of both keys.
+must at dee card enrol --chain "$people/dee.chain" --card-signature --output "$people/dee.enrol" --force
+approved member replace-card "$people/dee.enrol" --accept-enrolments
 new_card fay
 cheapen fay
 says 3 manufacturer cs member add "$people/fay.enrol" --device all --accept-enrolments
@@ -32,4 +38,6 @@ approved member extend --days 900
 says 0 ' card until ' cs ring record
 none "a card was not extended" grep -P " card until (?!$(date -u -d '+900 days' +%Y))" said
 approved member certificate dee --output dee.pem
-must openssl verify -CAfile "$work/swa.pem" dee.pem
+approved member certificate amber --share main --output share.pem
+must openssl verify -CAfile "$work/swa.pem" dee.pem share.pem
+says 0 'main.*add.*mult' sh -c "openssl x509 -in share.pem -noout -text -certopt ext_parse | grep UTF8STRING | xargs"

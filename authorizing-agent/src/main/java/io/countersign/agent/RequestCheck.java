@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.agent.internal.CardSigners;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Approval;
@@ -239,7 +240,7 @@ final class RequestCheck {
     }
     return ApprovalV2.of(approval, ring.policy().kind(agent.name()), after, via)
         .withComment(comment)
-        .sign(card.serial(), card::sign);
+        .sign(card.serial(), CardSigners.of(card, ring));
   }
 
   /**

@@ -7,6 +7,7 @@ import io.countersign.agent.CardException;
 import io.countersign.protocol.engine.internal.CryptokiSession;
 import java.security.ProviderException;
 import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -67,11 +68,28 @@ final class AdoptedKeys implements UnlockedCard.PrivateKeys {
   @Override
   public synchronized byte[] sign(byte[] message) {
     requireUsable();
-    session.beginSignature(key(card.signatureId()));
-    if (pinToSign) {
+    return sign(card.signatureId(), pinToSign, message);
+  }
+
+  private byte[] sign(String id, boolean withPin, byte[] message) {
+    session.beginSignature(key(id));
+    if (withPin) {
       presentPin(session::loginForOperation);
     }
     return touch.during(() -> session.sign(message));
+  }
+
+  @Override
+  public synchronized byte[] signWith(RSAPublicKey certified, byte[] message) {
+    requireUsable();
+    String spki = HexFormat.of().formatHex(certified.getEncoded());
+    String id =
+        TokenKey.all(session).stream()
+            .filter(key -> key.spki().equals(spki))
+            .findFirst()
+            .orElseThrow(CardSigners::missing)
+            .id();
+    return sign(id, pin.length > 0 && alwaysAuthenticates(id), message);
   }
 
   @Override

@@ -105,7 +105,7 @@ final class TokenSession {
   /** Returns the card, which closes this session. */
   UnlockedCard card(String name) throws GeneralSecurityException {
     CardKeys keys = new CardKeys(pair(name), pair(name + AGREEMENT));
-    return new ProviderKeys(keys, provider(), explain, this::close).card(name);
+    return new ProviderKeys(keys, provider(), Optional.of(store), explain, this::close).card(name);
   }
 
   private KeyPair pair(String label) throws GeneralSecurityException {

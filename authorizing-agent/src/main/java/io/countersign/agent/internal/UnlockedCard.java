@@ -26,6 +26,9 @@ final class UnlockedCard implements ApproverCard {
   interface PrivateKeys {
     byte[] sign(byte[] message) throws GeneralSecurityException;
 
+    /** Signs with the key that the manufacturer certified. */
+    byte[] signWith(RSAPublicKey certified, byte[] message) throws GeneralSecurityException;
+
     byte[] agree(ECPublicKey peer) throws GeneralSecurityException;
 
     /** Explains a failed operation. */
@@ -45,7 +48,7 @@ final class UnlockedCard implements ApproverCard {
   static UnlockedCard inMemory(String name, CardKeys keys) {
     Function<Exception, CardException> explain =
         cause -> new CardException("the card of " + name + " failed: " + Causes.of(cause), cause);
-    return new ProviderKeys(keys, Optional.empty(), explain, () -> {}).card(name);
+    return new ProviderKeys(keys, Optional.empty(), Optional.empty(), explain, () -> {}).card(name);
   }
 
   @Override
@@ -60,11 +63,16 @@ final class UnlockedCard implements ApproverCard {
 
   @Override
   public byte[] sign(byte[] message) {
+    return signWith(publicKey(), message);
+  }
+
+  /** Signs with the user's key or the one that the manufacturer certified. */
+  byte[] signWith(RSAPublicKey key, byte[] message) {
     PrivateKeys open = keys();
     try {
-      byte[] signature = open.sign(message);
+      byte[] signature = key.equals(publicKey()) ? open.sign(message) : open.signWith(key, message);
       Signature verifier = Signature.getInstance(RS256);
-      verifier.initVerify(publicKey());
+      verifier.initVerify(key);
       verifier.update(message);
       if (!verifier.verify(signature)) {
         throw new SignatureException("its signature does not verify");

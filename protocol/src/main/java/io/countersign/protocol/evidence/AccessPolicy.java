@@ -215,8 +215,24 @@ public record AccessPolicy(
    * An approved model of card or device.
    *
    * @param standard the security standard that it is certified to, or empty
+   * @param certificate the manufacturer's certificate of that standard, DER in hex; or empty
+   * @param cardSignature true if a new card's certified key must sign beside the user's key
    */
-  public record Model(String name, String standard) {}
+  public record Model(
+      String name,
+      String standard,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String certificate,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean cardSignature) {
+    /** Creates a model whose standard is only the administrators' statement. */
+    public Model(String name, String standard) {
+      this(name, standard, "", false);
+    }
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static Model of(ModelForm form) {
+      return form.model();
+    }
+  }
 
   /**
    * A class of people at one device, whom that device's people add, replace and revoke without the

@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.form.CardSignature;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -155,6 +156,9 @@ public record Enrolment(
         Ring.serial(key),
         (bytes, signature) -> RecordKeys.verifyRs256(key, bytes, signature),
         "enrolment:signature");
+    if (CardSignature.isIn(text)) {
+      CardSignature.verify(jws, CardSignature.key(enrolment.chain()), enrolment.name());
+    }
     Octets unused = RecordKeys.agreement(enrolment.name(), enrolment.agreementKey());
     return enrolment;
   }

@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import static java.util.stream.Collectors.joining;
 
+import io.countersign.protocol.evidence.internal.form.CardSignature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -10,7 +11,8 @@ import java.util.Set;
 
 /**
  * A compact JWS (RFC 7515), parsed strictly: the header has exactly {@code alg}, {@code typ} and
- * {@code kid}. The text and payload are kept byte for byte.
+ * {@code kid}, and for some types a {@link CardSignature}. The text and payload are kept byte for
+ * byte.
  *
  * @param text the compact serialization
  * @param algorithm {@code ES256} (devices, coordinators, requesters) or {@code RS256} (cards, the
@@ -89,6 +91,9 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
   public static Jws sign(
       String algorithm, String type, String keyId, byte[] payload, Signer signer) {
     Unsigned unsigned = unsigned(algorithm, type, keyId, payload);
+    if (signer instanceof CardSignature.Signer both) {
+      unsigned = both.addTo(unsigned);
+    }
     return unsigned.with(signer.sign(unsigned.octets()));
   }
 
@@ -132,6 +137,10 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
   }
 
   private static Header header(String part) {
+    if (CardSignature.isIn(part)) {
+      CardSignature.Header read = CardSignature.Header.read(decode(part));
+      return new Header(read.alg(), read.kid(), read.typ());
+    }
     return Json.read("jws", decode(part), Header.class);
   }
 

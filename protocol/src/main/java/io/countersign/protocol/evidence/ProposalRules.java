@@ -44,6 +44,7 @@ final class ProposalRules {
     require(
         next.formatVersion >= Versions.PROOFS || !LimitTerms.namesPrincipals(next.policy),
         "a upn: rule needs a record of version 4, because release 0.2.0 cannot read it");
+    ModelRules.checkProposal(before, next);
     checkCardModels(before, next);
     checkDeviceModels(before, next);
     checkStandbys(before, next);
@@ -109,7 +110,9 @@ final class ProposalRules {
           if (!card.equals(before.enrolments.get(name))) {
             Enrolment enrolment = card.enrolment();
             Octets key = Octets.of(enrolment.publicKey().getEncoded());
-            requireOwnUnit(next, name, chains.verify(name, key, enrolment.chain()).keyHash());
+            ManufacturerChain.Unit unit = chains.verify(name, key, enrolment.chain());
+            requireOwnUnit(next, name, unit.keyHash());
+            ModelRules.checkNewCard(next.policy, card, unit);
           }
         });
   }

@@ -88,6 +88,7 @@ final class RingSuccession {
     ServiceRules.check(first);
     SoftwareRules.check(first);
     OidcRules.check(first);
+    ModelRules.checkFirst(first);
     QuorumRules.checkFirst(first);
   }
 
@@ -95,7 +96,8 @@ final class RingSuccession {
   static int versionFor(RingView before, Configuration content) {
     if (LimitTerms.namesPrincipals(content.policy())
         || !MembershipRules.gainingServer(before.record, content.record()).isEmpty()
-        || OidcRules.areUsed(content.policy())) {
+        || OidcRules.areUsed(content.policy())
+        || ModelRules.needVersion4(before.policy, content.policy())) {
       return Math.max(before.formatVersion, Versions.PROOFS);
     }
     return FixedMembershipRules.couldAllow(before, content)

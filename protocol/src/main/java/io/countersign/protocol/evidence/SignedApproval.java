@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.evidence.internal.form.CardSignature;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
@@ -217,7 +218,9 @@ public record SignedApproval(Jws jws, Approval approval) {
                             + device.name()));
     // Verify before the remaining checks: until here, anyone could have written it.
     Via via = read.via();
-    VERIFIED.of(new Claim(jws, via.signer(agent, ring)));
+    Ring.Agent signer = via.signer(agent, ring);
+    VERIFIED.of(new Claim(jws, signer));
+    CardSignature.require(jws, ring, signer.name());
     Quorum quorum = Quorum.of(ring, asked, device.name());
     quorum.requireEntitled(agent);
     if (read.extension().isPresent() && ring.formatVersion() < AccessPolicy.RECORD_VERSION) {

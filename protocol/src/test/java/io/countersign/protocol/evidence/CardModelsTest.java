@@ -1,9 +1,13 @@
 package io.countersign.protocol.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.evidence.AccessPolicy.Manufacturer;
 import io.countersign.protocol.evidence.AccessPolicy.Model;
+import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.protocol.evidence.internal.form.CardSignature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -13,6 +17,8 @@ import java.security.KeyPairGenerator;
 import java.security.PublicKey;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
@@ -62,7 +68,12 @@ class CardModelsTest extends PeopleRingFixture {
                     new X500Name(subject),
                     key)
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
-                .build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer.getPrivate()))
+                .build(
+                    new JcaContentSignerBuilder(
+                            signer.getPublic().getAlgorithm().equals("RSA")
+                                ? "SHA256withRSA"
+                                : "SHA256withECDSA")
+                        .build(signer.getPrivate()))
                 .getEncoded())
         .hex();
   }
@@ -148,5 +159,96 @@ class CardModelsTest extends PeopleRingFixture {
     refused("not X.509", approving("00", new Model("Key 5", "")));
     refused("no approved model", approving(root));
     refused("no control characters", approving(root, new Model("Key 5", "a\nb")));
+  }
+
+  private String root() {
+    return ring.policy().manufacturers().get(0).certificate();
+  }
+
+  @Test
+  void aSecurityCertificateIsTheManufacturersAndStatesTheModelAndStandard() throws Exception {
+    String subject = KEY5 + ",2.5.4.13=Level 3";
+    String good = certificate(subject, acme.getPublic(), ACME, acme);
+    Map.of(
+            "not by acme",
+            certificate(subject, acme.getPublic(), ACME, pair()),
+            "does not carry the key of acme",
+            certificate(subject, pair().getPublic(), ACME, acme),
+            "needs the subject",
+            root(),
+            "cannot be read",
+            "0x")
+        .forEach(
+            (why, bad) ->
+                refused(why, approving(root(), new Model("Key 5", "Level 3", bad, false))));
+    refused(
+        "certifies 'Key 5' to 'Level 3'",
+        approving(root(), new Model("Key 5", "Level 4", good, false)));
+    refused(
+        "certifies 'Key 5' to 'Level 3'",
+        approving(root(), new Model("Key 4", "Level 3", good, false)));
+    assertThat(ring.formatVersion()).isEqualTo(3);
+    assertThat(Json.write(new Model("a", "")))
+        .asString()
+        .isEqualTo("{\"name\":\"a\",\"standard\":\"\"}");
+
+    Model model = new Model("Key 5", "Level 3", good, true);
+    take(approving(root(), model));
+    assertThat(ring.formatVersion()).isEqualTo(4);
+    assertThat(ring.policy().manufacturers().get(0).cards()).containsExactly(model);
+    refused("must sign with its certified key too", add("dee", pair(), KEY5, acme));
+  }
+
+  private Jws.Signer both(String user, String unit) {
+    return new CardSignature.Signer(people.signer(user), people.signer(unit));
+  }
+
+  @Test
+  void aCardThatEnrolsWithBothKeysCountsOnlyWithBoth() throws Exception {
+    people.enrol("unit");
+    KeyPair unit = people.card("unit");
+    List<String> chain =
+        List.of(
+            certificate("CN=slot", people.card("ada").getPublic(), KEY5, unit),
+            certificate(KEY5, unit.getPublic(), ACME, acme));
+    Enrolment enrolment = Enrolment.verified(enrolAgain("ada", "ada", freshKey(), chain));
+    assertThatThrownBy(() -> Enrolment.verified(enrolment.sign(both("ada", "bo"))))
+        .hasMessageContaining("did not sign");
+
+    SignedRequest request = MADE.adminRequest(new byte[1], now);
+    Approval approval = people.approve(ring, "ada", "device-1", request, "").approval();
+    String serial = ring.agent("ada").orElseThrow().serial();
+    Consumer<Jws.Signer> approve =
+        signer ->
+            SignedApproval.verified(
+                SignedApproval.sign(approval, serial, signer).jws().text(),
+                request,
+                ring,
+                ring.party("device-1").orElseThrow(),
+                now);
+    Consumer<Jws.Signer> state =
+        signer ->
+            Statement.verified(
+                Statement.of("ada", Statement.APPROVE, "bo", "", request, now).sign(serial, signer),
+                request,
+                ring,
+                now);
+    assertThatThrownBy(() -> approve.accept(both("ada", "unit")))
+        .hasMessageContaining("enrolled without");
+
+    take(card(change(), "ada", enrolment.sign(both("ada", "unit")), "", DEVICES, BOTH));
+    assertThat(ring.formatVersion()).isEqualTo(4);
+    Jws.Signer replay =
+        new CardSignature.Signer(
+            people.signer("ada"), bytes -> people.signer("unit").sign(new byte[1]));
+    for (Consumer<Jws.Signer> act : List.of(approve, state)) {
+      act.accept(both("ada", "unit"));
+      for (Jws.Signer bad : List.of(people.signer("ada"), both("ada", "bo"), replay)) {
+        assertThatThrownBy(() -> act.accept(bad)).hasMessageContaining("did not sign");
+      }
+      assertThatThrownBy(() -> act.accept(both("bo", "unit")))
+          .hasMessageContaining("does not verify");
+    }
+    assertThat(CardSignature.TYPES).contains(DelegationCertificate.TYPE);
   }
 }

@@ -2,6 +2,7 @@ package io.countersign.agent.internal.delegation;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
+import io.countersign.agent.internal.CardSigners;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -109,10 +110,10 @@ public record Authority(Acting acting, String certificate) {
 
   /** Signs the statement that asks the node to act. */
   public String statement(
-      ApproverCard card, String act, String comment, SignedRequest signed, Instant now) {
+      Ring ring, ApproverCard card, String act, String comment, SignedRequest signed, Instant now) {
     String id = acting.certificate().map(DelegationCertificate::id).orElse("");
     return Statement.of(card.name(), act, acting.principal(), id, signed, now)
         .withComment(comment)
-        .sign(card.serial(), card::sign);
+        .sign(card.serial(), CardSigners.of(card, ring));
   }
 }

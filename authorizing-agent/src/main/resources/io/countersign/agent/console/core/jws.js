@@ -57,7 +57,9 @@ export function parseJws(text, type, maxChars) {
   const parts = text.split('.', 4);
   check(parts.length === 3, 'jws', 'not a compact JWS');
   const [header, payload, signature] = parts.map(fromBase64url);
-  const { alg, kid, typ } = readJson('jws', header, { alg: String, kid: String, typ: String });
+  // A header that begins with `card` has the signature of a card's certified key, which the devices verify.
+  const card = text.startsWith('eyJjYXJkIjoi') && ['approval', 'delegation', 'delegate-statement'].includes(type);
+  const { alg, kid, typ } = readJson('jws', header, { ...(card ? { card: String } : {}), alg: String, kid: String, typ: String });
   check(typ === `countersign-${type}+jws`, 'jws:type', `not of type countersign-${type}+jws`);
   return { text, alg, kid, payload, signature };
 }

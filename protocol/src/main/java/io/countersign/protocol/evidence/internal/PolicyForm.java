@@ -170,6 +170,7 @@ public final class PolicyForm {
       for (AccessPolicy.Model model : models) {
         text("a model of " + whose, model.name(), MAX_TEXT);
         text("a standard of " + whose, model.standard(), MAX_TEXT);
+        text("a security certificate of " + whose, model.certificate(), Enrolment.MAX_CHARS);
       }
     }
   }

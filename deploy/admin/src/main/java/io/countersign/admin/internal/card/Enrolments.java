@@ -3,11 +3,15 @@ package io.countersign.admin.internal.card;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.CardException;
 import io.countersign.agent.internal.CardLocation;
+import io.countersign.agent.internal.CardSigners;
 import io.countersign.agent.internal.PublicCard;
 import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.HeldLocation;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.internal.form.CardSignature;
 import io.countersign.protocol.internal.x509.CertificateParser;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -34,12 +38,19 @@ public final class Enrolments {
    *
    * @param approver empty for the name on the card
    * @param given the manufacturer's certificates; empty for those on the card
+   * @param cardSignature true to have the key that the manufacturer certified sign too
    */
   public static EnrolmentFile ofCard(
-      CardLocation location, PublicCard shown, String approver, char[] pin, List<byte[]> given) {
+      CardLocation location,
+      PublicCard shown,
+      String approver,
+      char[] pin,
+      List<byte[]> given,
+      boolean cardSignature) {
     List<byte[]> chain = given.isEmpty() ? location.chain(shown.name(), pin) : given;
     try (ApproverCard card = location.open(approver, pin)) {
-      return enrolment(location, card, chain);
+      EnrolmentFile plain = enrolment(location, card, chain);
+      return cardSignature ? signedByBoth(card, plain.enrolment()) : plain;
     }
   }
 
@@ -66,5 +77,14 @@ public final class Enrolments {
           card, chain, Instant.now(), own -> own.held(first.node(), first.address()));
     }
     return EnrolmentFile.signedBy(card, chain, Instant.now());
+  }
+
+  private static EnrolmentFile signedByBoth(ApproverCard card, Enrolment enrolment) {
+    try {
+      String jws = enrolment.sign(CardSigners.both(card, CardSignature.key(enrolment.chain())));
+      return new EnrolmentFile(jws, Enrolment.verified(jws));
+    } catch (EvidenceException e) {
+      throw new CardException(String.valueOf(e.getMessage()), e);
+    }
   }
 }

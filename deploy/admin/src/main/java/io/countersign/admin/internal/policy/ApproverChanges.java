@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.CardSignature;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -71,8 +72,9 @@ public final class ApproverChanges {
   /** Returns true if the ring has this card under this name. */
   public static boolean isEnrolled(Ring ring, EnrolmentFile file) {
     return ring.agent(file.name())
-        .filter(agent -> agent.userKey().equals(file.enrolment().publicKey()))
-        .isPresent();
+            .filter(agent -> agent.userKey().equals(file.enrolment().publicKey()))
+            .isPresent()
+        && CardSignature.key(ring, file.name()).isPresent() == CardSignature.isIn(file.jws());
   }
 
   /** Adds approvers, or gives those who are enrolled already further devices and keys. */

@@ -136,8 +136,14 @@ public final class OverviewText {
   }
 
   private static String models(List<AccessPolicy.Model> models) {
-    return Names.listed(
-        models.stream().map(model -> model.name() + part(" to ", model.standard())).toList());
+    return Names.listed(models.stream().map(OverviewText::model).toList());
+  }
+
+  private static String model(AccessPolicy.Model model) {
+    return model.name()
+        + (model.certificate().isEmpty() ? "" : " certified")
+        + part(" to ", model.standard())
+        + (model.cardSignature() ? " with card signatures" : "");
   }
 
   private static String part(String prefix, String value) {

@@ -30,7 +30,7 @@ class EnrolmentsTest {
   @Test
   void aSecondRequestAndTheCardShowTheSameWords() {
     PublicCard shown = location.publicData().orElseThrow();
-    EnrolmentFile second = Enrolments.ofCard(location, shown, "", pin(), List.of());
+    EnrolmentFile second = Enrolments.ofCard(location, shown, "", pin(), List.of(), false);
 
     assertThat(CardReport.of(first.enrolment()).words())
         .isNotEmpty()

@@ -1,6 +1,7 @@
 package io.countersign.deploy.client.internal;
 
 import io.countersign.agent.ApproverCard;
+import io.countersign.agent.internal.CardSigners;
 import io.countersign.agent.internal.delegation.Authority;
 import io.countersign.agent.internal.delegation.DelegationCalls;
 import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
@@ -100,7 +101,7 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
       SignedRequest signed,
       DelegationCalls.Matter matter)
       throws InterruptedException {
-    String statement = authority.statement(card, act, comment, signed, clock.instant());
+    String statement = authority.statement(ring, card, act, comment, signed, clock.instant());
     return atNode(authority.acting().principal(), desk -> desk.act(card, statement, matter));
   }
 
@@ -154,7 +155,7 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
    */
   public DelegationView issue(DelegationCertificate terms) throws InterruptedException {
     if (terms.kind().equals(DelegationCertificate.PLAIN)) {
-      return inbox.delegate(terms.sign(card::sign));
+      return inbox.delegate(terms.sign(CardSigners.of(card, ring)));
     }
     String certificate = install((HeldCard) card, terms);
     try {

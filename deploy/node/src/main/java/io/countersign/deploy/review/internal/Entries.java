@@ -406,9 +406,16 @@ final class Entries {
   }
 
   private static String models(List<AccessPolicy.Model> models) {
-    return models.stream()
-        .map(m -> quoted(m.name()) + (m.standard().isEmpty() ? "" : " to " + quoted(m.standard())))
-        .collect(Collectors.joining(", "));
+    return models.stream().map(Entries::model).collect(Collectors.joining(", "));
+  }
+
+  private static String model(AccessPolicy.Model model) {
+    return quoted(model.name())
+        + (model.standard().isEmpty() ? "" : " to " + quoted(model.standard()))
+        + (model.certificate().isEmpty()
+            ? ""
+            : " by certificate " + Fingerprints.certificate(model.certificate()))
+        + (model.cardSignature() ? " with card signatures" : "");
   }
 
   private void localClass(AccessPolicy.LocalClass managed) {

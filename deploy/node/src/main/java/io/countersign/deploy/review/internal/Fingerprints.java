@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.CardSignature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -65,13 +66,14 @@ final class Fingerprints {
     }
     try {
       Enrolment enrolment = Enrolment.verified(text);
-      return "words %s, made %s%s"
+      return "words %s, made %s%s%s"
           .formatted(
               EnrolmentFile.words(enrolment),
               time(enrolment.created()),
               enrolment.chain().isEmpty()
                   ? ""
-                  : ", with certificates " + of(String.join(",", enrolment.chain())));
+                  : ", with certificates " + of(String.join(",", enrolment.chain())),
+              CardSignature.isIn(text) ? ", with card signatures" : "");
     } catch (EvidenceException e) {
       return malformed(text);
     }

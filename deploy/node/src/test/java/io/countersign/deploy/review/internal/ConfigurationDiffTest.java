@@ -237,7 +237,8 @@ class ConfigurationDiffTest {
     RingRecord record = MADE.ring().record();
     List<String> one = List.of("one");
     List<String> two = List.of("one", "two");
-    List<AccessPolicy.Model> models = List.of(new AccessPolicy.Model("model", "standard"));
+    List<AccessPolicy.Model> models =
+        List.of(new AccessPolicy.Model("model", "standard", "00", true));
     RingRecord.KeyEntry key = record.keys().get(0);
     return new Configuration(
         new RingRecord(

@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence.internal.delegation;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.CardSignature;
 
 /** The checks that the objects of this package share. */
 final class Checks {
@@ -37,6 +38,7 @@ final class Checks {
   static void signedBy(Jws jws, Ring ring, String name) {
     Ring.Agent agent = card(ring, name, jws.keyId());
     jws.verify("RS256", agent.serial(), agent::verify, "delegation:signature");
+    CardSignature.require(jws, ring, name);
   }
 
   static void ofRing(Ring ring, String genesis) {

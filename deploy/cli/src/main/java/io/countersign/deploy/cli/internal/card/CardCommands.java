@@ -243,7 +243,12 @@ public final class CardCommands {
               description =
                   "The manufacturer's certificates, starting with that of the signature key"
                       + " (default: those on the card).")
-          String chainFile)
+          String chainFile,
+      @Option(
+              names = "--card-signature",
+              description =
+                  "Have the token's manufacturer-certified key sign too. Once this is enrolled, your approvals count only with both signatures.")
+          boolean cardSignature)
       throws IOException, InterruptedException {
     CardLocation location = options.card.location();
     PublicCard shown = publicData(options);
@@ -254,7 +259,9 @@ public final class CardCommands {
     EnrolmentFile request =
         options.card.withPin(
             options.nonInteractive,
-            pin -> Enrolments.ofCard(location, shown, options.card.agent(), pin, given));
+            pin ->
+                Enrolments.ofCard(
+                    location, shown, options.card.agent(), pin, given, cardSignature));
     return write(request, file, options);
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.admin.internal.policy.ApprovedModels;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
@@ -54,7 +55,17 @@ public final class ManufacturerCommands {
               names = "--device-model",
               paramLabel = "MODEL[=STANDARD]",
               description = "An approved model of device; repeat for more.")
-          @Nullable List<String> devices)
+          @Nullable List<String> devices,
+      @Option(
+              names = "--security-certificate",
+              paramLabel = "FILE",
+              description =
+                  "The manufacturer's certificate of a model's standard; repeat for more.")
+          @Nullable List<Path> standards,
+      @Option(
+              names = "--card-signature",
+              description = "Enrol only cards whose certified key signs beside the user's key.")
+          boolean cardSignature)
       throws IOException, InterruptedException {
     if (cards == null && devices == null) {
       throw Names.mistake("name at least one model, with --card-model or --device-model");
@@ -65,7 +76,8 @@ public final class ManufacturerCommands {
           certificate + " has " + read.size() + " certificates: give only the manufacturer's own");
     }
     AccessPolicy.Manufacturer entry =
-        new AccessPolicy.Manufacturer(name, read.get(0).hex(), models(cards), models(devices));
+        new ApprovedModels(given(cards), given(devices), cardSignature)
+            .of(name, read.get(0), given(standards));
     return change.apply(
         options,
         ring -> PolicyChanges.addManufacturer(ring, entry),
@@ -92,15 +104,7 @@ public final class ManufacturerCommands {
         "there is no manufacturer '" + Name.printable(name) + "'");
   }
 
-  private static List<AccessPolicy.Model> models(@Nullable List<String> typed) {
-    return typed == null
-        ? List.of()
-        : typed.stream()
-            .map(text -> text.split("=", 2))
-            .map(
-                parts ->
-                    new AccessPolicy.Model(
-                        parts[0].strip(), parts.length == 1 ? "" : parts[1].strip()))
-            .toList();
+  private static <T> List<T> given(@Nullable List<T> option) {
+    return option == null ? List.of() : option;
   }
 }
