@@ -1,4 +1,4 @@
-/** Rules of form that several signed objects share: readable versions, and people's text. */
+/** Rules of form that several signed objects share: versions, people's text, card signatures. */
 @NullMarked
 package io.countersign.protocol.evidence.internal.form;
 
