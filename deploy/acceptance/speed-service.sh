@@ -70,8 +70,9 @@ vault audit enable file "file_path=$work/vault-audit.log" >/dev/null
 vault write -f transit/keys/invoices >/dev/null
 
 token[countersign]=$(logon)
-# Vault has no compiler to warm up.
-round countersign "$warm_up" >/dev/null
+# Short rounds, so that Java also compiles the code that accepts connections. Vault has no compiler to warm up.
+round countersign $((warm_up / 2)) >/dev/null
+for ((i = 0; i < warm_up / 2; i += 2)); do round countersign 2 >/dev/null; done
 round vault "$measure" >/dev/null
 for ((i = 1; i <= rounds; i++)); do
   token[countersign]=$(logon)
@@ -87,5 +88,6 @@ for server in countersign vault; do
     "at most $(awk '/^VmHWM/ { print int($2 / 1024) }' "/proc/${pid[$server]}/status") MiB resident"
 done
 say "Countersign has $(ratio countersign vault rate) times Vault's rate (goal: 1.5, under 512 MiB); Vault needs $(ratio vault countersign cpu) times its CPU per call"
+say "Its 99th percentile is $(ratio countersign vault p99) times Vault's (goal: 1)"
 kill "${pid[vault]}"
 wait "${pid[vault]}" || true
