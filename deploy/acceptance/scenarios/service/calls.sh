@@ -40,6 +40,21 @@ must cs 'do' decrypt "${invoices[@]}" FILE.enc -o FILE.again
 must cmp FILE.again FILE
 for op in sign verify; do must cs 'do' $op --from pipeline --to customers --type artifact FILE; done
 
+# A context survives a rewrap, a batch names its bad item, and a data key opens again.
+jq '[{data, context: ("row-1", "row-2" | @base64)}]' call.json >rows
+must cs service 'do' encrypt "${invoices[@]}" --batch rows
+jq '{op: "rewrap", from: "billing", to: "archive", type: "invoice", items: .}' rows.enc >rewrap.json
+refused 422 decryption-failed /v1/do -H @local:demo --data "$(jq '.items[1].context = .items[0].context' rewrap.json)"
+shows '.detail | startswith("items[1]")'
+answers 200 /v1/do -H @local:demo --data @rewrap.json
+jq -r '.items[1].data' body | base64 -d >row.jwe
+call local:demo decrypt billing archive invoice row.jwe 422
+must cs service 'do' decrypt "${invoices[@]}" --context row-2 row.jwe -o row
+must cmp row invoice
+must cs service 'do' data-key --from billing --to archive --type backup -o data.key
+call local:demo decrypt billing archive backup data.key.enc
+must cmp body data.key
+
 operate quiesce
 eventually health '.state == "stopped"'
 refused 503 stopped /v1/do -H @local:demo --data @call.json

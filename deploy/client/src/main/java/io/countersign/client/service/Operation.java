@@ -11,7 +11,11 @@ public enum Operation {
   VERIFY,
   MAC,
   VERIFY_MAC,
-  RANDOM;
+  RANDOM,
+  /** Moves a ciphertext to the current key, without showing its content. */
+  REWRAP,
+  /** Makes a {@link DataKey}. */
+  DATA_KEY;
 
   /** Returns true if the result is a verdict rather than data. */
   public boolean verifies() {

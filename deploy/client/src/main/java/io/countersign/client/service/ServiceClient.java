@@ -66,16 +66,27 @@ public final class ServiceClient implements AutoCloseable {
   }
 
   /**
-   * Encrypts, decrypts, translates, signs or computes a MAC. A managed signature or MAC is a JWS
-   * that contains the data.
+   * Encrypts, decrypts, translates, rewraps, signs or computes a MAC. A managed signature or MAC is
+   * a JWS that contains the data.
    *
    * @param data at most 1 MiB; pass a file for more
    * @throws PendingException if the ring has not signed in time
    */
   public byte[] perform(Sentence sentence, byte[] data) throws InterruptedException {
+    return perform(sentence, data, null);
+  }
+
+  /**
+   * As {@link #perform(Sentence, byte[])} with associated data.
+   *
+   * @param context 1 to 256 bytes, such as a row's id, without which the ciphertext does not open;
+   *     or null for none
+   */
+  public byte[] perform(Sentence sentence, byte[] data, byte @Nullable [] context)
+      throws InterruptedException {
     require(sentence, /* verifies= */ false);
     long end = System.nanoTime() + patience.toNanos();
-    return result(post(sentence, Map.of("data", data)), end);
+    return result(post(sentence, new Item(data, context).fields()), end);
   }
 
   /**
@@ -84,12 +95,51 @@ public final class ServiceClient implements AutoCloseable {
    */
   public void perform(Sentence sentence, Path file, OutputStream out)
       throws IOException, InterruptedException {
+    perform(sentence, file, null, out);
+  }
+
+  /** As {@link #perform(Sentence, Path, OutputStream)} with associated data, or null for none. */
+  public void perform(Sentence sentence, Path file, byte @Nullable [] context, OutputStream out)
+      throws IOException, InterruptedException {
     require(sentence, /* verifies= */ false);
     long end = System.nanoTime() + patience.toNanos();
-    JsonNode answer = stream(sentence, file, Map.of(), out);
+    JsonNode answer = stream(sentence, file, context, Map.of(), out);
     if (!answer.isMissingNode()) {
       out.write(result(answer, end));
     }
+  }
+
+  /**
+   * Performs one operation on 1 to 250 items in one call, of at most 2 MiB in base64. Returns the
+   * results in order. If an item fails, the call does, and the message names its index.
+   */
+  public List<byte[]> performAll(Sentence sentence, List<Item> items) throws InterruptedException {
+    require(sentence, /* verifies= */ false);
+    JsonNode answers =
+        post(sentence, Map.of("items", items.stream().map(Item::fields).toList())).path("items");
+    if (!answers.isArray() || answers.size() != items.size()) {
+      throw Transport.malformed();
+    }
+    List<byte[]> results = new ArrayList<>();
+    answers.forEach(answer -> results.add(data(answer)));
+    return List.copyOf(results);
+  }
+
+  /**
+   * Returns a new key of 16 to 64 bytes, in clear and encrypted.
+   *
+   * @param context the associated data of the encrypted key, or null for none
+   */
+  public DataKey dataKey(Sentence sentence, int size, byte @Nullable [] context)
+      throws InterruptedException {
+    if (sentence.op() != Operation.DATA_KEY) {
+      throw new IllegalArgumentException("dataKey() needs the operation DATA_KEY");
+    }
+    JsonNode answer =
+        post(
+            sentence,
+            context == null ? Map.of("size", size) : Map.of("size", size, "context", context));
+    return new DataKey(binary(answer.path("key")), data(answer));
   }
 
   /** Checks a JWS that contains its data. Returns the data if the signature or MAC is valid. */
@@ -111,7 +161,7 @@ public final class ServiceClient implements AutoCloseable {
       throws IOException, InterruptedException {
     require(sentence, /* verifies= */ true);
     String encoded = Base64.getEncoder().encodeToString(signature);
-    return verdict(stream(sentence, file, Map.of("Countersign-Signature", encoded), null));
+    return verdict(stream(sentence, file, null, Map.of("Countersign-Signature", encoded), null));
   }
 
   /** Returns random bytes. */
@@ -148,9 +198,13 @@ public final class ServiceClient implements AutoCloseable {
   }
 
   private static void require(Sentence sentence, boolean verifies) {
-    if (sentence.op().verifies() != verifies || sentence.op() == Operation.RANDOM) {
+    if (sentence.op().verifies() != verifies
+        || sentence.op() == Operation.RANDOM
+        || sentence.op() == Operation.DATA_KEY) {
       throw new IllegalArgumentException(
-          "this method does not " + sentence.op() + ": see perform(), verify() and random()");
+          "this method does not "
+              + sentence.op()
+              + ": see perform(), verify(), random() and dataKey()");
     }
   }
 
@@ -174,15 +228,24 @@ public final class ServiceClient implements AutoCloseable {
   }
 
   private JsonNode stream(
-      Sentence sentence, Path file, Map<String, String> headers, @Nullable OutputStream out)
+      Sentence sentence,
+      Path file,
+      byte @Nullable [] context,
+      Map<String, String> headers,
+      @Nullable OutputStream out)
       throws IOException, InterruptedException {
     Duration extra = Duration.ofSeconds(Files.size(file) / BYTES_PER_SECOND);
     if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
       throw new IOException(file + " is not a readable, regular file: name one");
     }
     HttpRequest.BodyPublisher content = HttpRequest.BodyPublishers.ofFile(file);
+    Map<String, Object> fields = fields(sentence);
+    if (context != null) {
+      // In the query, because a 0.2.0 service refuses an unknown field but ignores a header.
+      fields.put("context", Base64.getEncoder().encodeToString(context));
+    }
     String query =
-        fields(sentence).entrySet().stream()
+        fields.entrySet().stream()
             .map(field -> field.getKey() + "=" + encoded(field.getValue().toString()))
             .collect(
                 Collectors.joining("&", "?", sentence.op() == Operation.SIGN ? "&wait=0" : ""));
@@ -257,11 +320,15 @@ public final class ServiceClient implements AutoCloseable {
   }
 
   private static byte[] data(JsonNode answer) {
-    if (!answer.path("data").isTextual()) {
+    return binary(answer.path("data"));
+  }
+
+  private static byte[] binary(JsonNode value) {
+    if (!value.isTextual()) {
       throw Transport.malformed();
     }
     try {
-      return answer.path("data").binaryValue();
+      return value.binaryValue();
     } catch (IOException notBase64) {
       throw Transport.malformed();
     }

@@ -33,6 +33,11 @@ public final class ServiceException extends RuntimeException {
     return new ServiceException(413, "too-large", detail);
   }
 
+  /** Returns this failure as that of a batch's item, counted from 0. */
+  public ServiceException inItem(int index) {
+    return new ServiceException(status, code, "items[" + index + "]: " + detail());
+  }
+
   public int status() {
     return status;
   }

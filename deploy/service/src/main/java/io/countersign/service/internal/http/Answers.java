@@ -31,15 +31,10 @@ final class Answers {
       ByteBuffer json = ByteBuffer.allocate(DATA_START.length + text.length + DATA_END.length);
       return Reply.ok(Reply.JSON, json.put(DATA_START).put(text).put(DATA_END).array());
     }
-    if (result instanceof Result.Verdict verdict) {
-      byte[] payload = verdict.payload();
-      return Reply.json(
-          payload == null
-              ? Map.of("valid", verdict.valid())
-              : Map.of(
-                  "valid", verdict.valid(), "data", Base64.getEncoder().encodeToString(payload)));
+    if (!(result instanceof Result.Pending pending)) {
+      return Reply.json(fields(result));
     }
-    var status = ((Result.Pending) result).status();
+    var status = pending.status();
     return json(
         202,
         Map.of(
@@ -55,6 +50,26 @@ final class Answers {
 
   static Reply json(int status, Object value) {
     return new Reply(status, Reply.JSON, Octets.of(Json.write(value)));
+  }
+
+  private static Map<String, Object> fields(Result result) {
+    if (result instanceof Result.Batch batch) {
+      return Map.of("items", batch.items().stream().map(Answers::fields).toList());
+    }
+    if (result instanceof Result.DataKey made) {
+      return Map.of("key", base64(made.key()), "data", base64(made.wrapped()));
+    }
+    if (result instanceof Result.Verdict verdict) {
+      byte[] payload = verdict.payload();
+      return payload == null
+          ? Map.of("valid", verdict.valid())
+          : Map.of("valid", verdict.valid(), "data", base64(payload));
+    }
+    return Map.of("data", base64(((Result.Data) result).bytes()));
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
   }
 
   /** Returns data as it is, and any other result as JSON. */

@@ -3,11 +3,13 @@ package io.countersign.service.internal.http;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.logon.Session;
 import io.countersign.service.internal.ops.Call;
+import io.countersign.service.internal.ops.Input;
 import io.countersign.service.internal.ops.Result;
 import io.countersign.service.internal.policy.Policy;
 import io.countersign.service.internal.policy.Sentence;
 import java.net.InetAddress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -36,6 +38,13 @@ final class CallEntry {
   }
 
   static String outcome(Result result) {
+    if (result instanceof Result.Batch batch) {
+      return batch.items().stream()
+          .map(CallEntry::outcome)
+          .filter(one -> !one.equals(Audit.OK))
+          .findFirst()
+          .orElse(Audit.OK);
+    }
     if (result instanceof Result.Verdict verdict && !verdict.valid()) {
       return "invalid";
     }
@@ -49,6 +58,24 @@ final class CallEntry {
 
   void about(String request) {
     details.put("request", request);
+  }
+
+  /**
+   * Counts a request's data, items and contexts. A context may name a person, so it is left out.
+   */
+  void asked(DoRequest request) {
+    List<Input> items = request.items();
+    int contexts = 0;
+    for (Input input : items.isEmpty() ? List.of(request.input()) : items) {
+      read(input.data().length);
+      contexts += input.context().length > 0 ? 1 : 0;
+    }
+    if (!items.isEmpty()) {
+      details.put("items", items.size());
+    }
+    if (contexts > 0) {
+      details.put("contexts", contexts);
+    }
   }
 
   /** Counts input. Any thread may call this. */

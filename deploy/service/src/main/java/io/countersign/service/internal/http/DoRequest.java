@@ -10,6 +10,7 @@ import io.countersign.service.internal.policy.Operation;
 import io.countersign.service.internal.policy.Sentence;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -17,28 +18,39 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The parsed fields of a call. An error never quotes the data. */
-record DoRequest(Sentence sentence, Input input) {
+/**
+ * The parsed fields of a call. An error never quotes the data.
+ *
+ * @param items the inputs of a batch, which replace {@code input}; otherwise empty
+ */
+record DoRequest(Sentence sentence, Input input, List<Input> items) {
   private static final JsonFactory JSON = new JsonFactory();
-  private static final List<String> IN_QUERY = List.of("op", "from", "to", "type", "size", "wait");
+  private static final List<String> IN_QUERY =
+      List.of("op", "from", "to", "type", "context", "size", "wait");
   private static final List<String> IN_BODY =
-      List.of("op", "from", "to", "type", "data", "signature", "size", "wait");
+      List.of("op", "from", "to", "type", "data", "context", "signature", "size", "wait", "items");
+  private static final List<String> IN_ITEM = List.of("data", "context", "signature", "size");
+  private static final int MAX_ITEMS = 250;
+
+  /** Every context of this size fits into a query, so raw calls can open what JSON calls made. */
+  private static final int MAX_CONTEXT_BYTES = 256;
+
   private static final int DEFAULT_WAIT_SECONDS = 10;
   private static final int MAX_WAIT_SECONDS = 60;
 
   static DoRequest ofJson(byte[] body) {
     Map<String, String> fields = new HashMap<>();
+    List<Input> items = List.of();
     try (JsonParser json = JSON.createParser(body)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         throw malformed();
       }
       for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-        JsonToken value = json.nextToken();
-        put(fields, IN_BODY, name, json.getText());
-        boolean number = name.equals("size") || name.equals("wait");
-        if (value != (number ? JsonToken.VALUE_NUMBER_INT : JsonToken.VALUE_STRING)) {
-          throw ServiceException.badRequest(
-              name + " must be " + (number ? "a whole number" : "a string"));
+        if (name.equals("items")) {
+          put(fields, IN_BODY, name, "");
+          items = items(json);
+        } else {
+          read(json, fields, IN_BODY, name);
         }
       }
       if (json.nextToken() != null) {
@@ -47,7 +59,46 @@ record DoRequest(Sentence sentence, Input input) {
     } catch (IOException mayQuoteTheData) {
       throw malformed();
     }
-    return of(fields);
+    if (!items.isEmpty() && IN_ITEM.stream().anyMatch(fields::containsKey)) {
+      throw ServiceException.badRequest(
+          "a batch has no data, context, signature or size of its own: put them into each item");
+    }
+    return of(fields, items);
+  }
+
+  private static void read(
+      JsonParser json, Map<String, String> fields, List<String> known, String name)
+      throws IOException {
+    JsonToken value = json.nextToken();
+    put(fields, known, name, json.getText());
+    boolean number = name.equals("size") || name.equals("wait");
+    if (value != (number ? JsonToken.VALUE_NUMBER_INT : JsonToken.VALUE_STRING)) {
+      throw ServiceException.badRequest(
+          name + " must be " + (number ? "a whole number" : "a string"));
+    }
+  }
+
+  private static List<Input> items(JsonParser json) throws IOException {
+    List<Input> items = new ArrayList<>();
+    boolean array = json.nextToken() == JsonToken.START_ARRAY;
+    while (array && json.nextToken() == JsonToken.START_OBJECT) {
+      if (items.size() == MAX_ITEMS) {
+        throw ServiceException.tooLarge("a batch has at most " + MAX_ITEMS + " items: split it");
+      }
+      try {
+        Map<String, String> fields = new HashMap<>();
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+          read(json, fields, IN_ITEM, name);
+        }
+        items.add(inputOf(fields));
+      } catch (ServiceException e) {
+        throw e.inItem(items.size());
+      }
+    }
+    if (items.isEmpty() || json.currentToken() != JsonToken.END_ARRAY) {
+      throw ServiceException.badRequest("items must be an array of 1 to " + MAX_ITEMS + " objects");
+    }
+    return items;
   }
 
   /**
@@ -59,7 +110,7 @@ record DoRequest(Sentence sentence, Input input) {
     Map<String, String> fields = new HashMap<>();
     query.forEach((name, values) -> values.forEach(value -> put(fields, IN_QUERY, name, value)));
     signature.ifPresent(text -> fields.put("signature", text));
-    return of(fields);
+    return of(fields, List.of());
   }
 
   private static void put(
@@ -74,21 +125,37 @@ record DoRequest(Sentence sentence, Input input) {
     }
   }
 
-  private static DoRequest of(Map<String, String> fields) {
+  private static DoRequest of(Map<String, String> fields, List<Input> items) {
     Sentence sentence =
         new Sentence(
             Operation.parse(required(fields, "op")),
             required(fields, "from"),
             required(fields, "to"),
             required(fields, "type"));
+    return new DoRequest(sentence, inputOf(fields), items);
+  }
+
+  private static Input inputOf(Map<String, String> fields) {
     String signature = fields.get("signature");
-    return new DoRequest(
-        sentence,
-        new Input(
-            base64("data", fields.getOrDefault("data", "")),
-            signature == null ? null : base64("signature", signature),
-            number("size", fields.getOrDefault("size", "0"), Integer.MAX_VALUE),
-            timeout(fields.get("wait"))));
+    return new Input(
+        base64("data", fields.getOrDefault("data", "")),
+        signature == null ? null : base64("signature", signature),
+        number("size", fields.getOrDefault("size", "0"), Integer.MAX_VALUE),
+        timeout(fields.get("wait")),
+        context(fields.get("context")));
+  }
+
+  /** An empty context is refused: it would bind nothing, and usually is an unset variable. */
+  private static byte[] context(@Nullable String text) {
+    if (text == null) {
+      return new byte[0];
+    }
+    byte[] context = base64("context", text);
+    if (context.length == 0 || context.length > MAX_CONTEXT_BYTES) {
+      throw ServiceException.badRequest(
+          "a context has 1 to " + MAX_CONTEXT_BYTES + " bytes: give an id, or the hash of more");
+    }
+    return context;
   }
 
   /** Reads the seconds for which a call waits for the ring's signature. */

@@ -73,10 +73,11 @@ final class DoRoute implements DirectRoute {
   private final Semaphore budget = new Semaphore(BUDGET_BYTES);
   private final Semaphore streams = new Semaphore(STREAMS);
   private final Semaphore ringWaits = new Semaphore(64);
+  private final Semaphore batches = new Semaphore(32);
 
   /**
    * @param quick a few threads for calls that only compute
-   * @param slow a thread for each call that waits for its stream or the ring
+   * @param slow a thread for each call that waits for its stream or the ring, and for each batch
    */
   record Threads(Executor quick, Executor slow) {}
 
@@ -160,8 +161,15 @@ final class DoRoute implements DirectRoute {
 
     private CompletionStage<Outcome> json(Session session, Operations operations, byte[] body) {
       DoRequest asked = DoRequest.ofJson(body);
-      entry.read(asked.input().data().length);
+      entry.asked(asked);
       Call call = entry.call(service.policy(), session, asked.sentence());
+      if (!asked.items().isEmpty()) {
+        var unused = call.decision();
+        take(batches, 1);
+        return CompletableFuture.supplyAsync(
+                () -> operations.performAll(call, asked.items()), threads.slow())
+            .thenApply(result -> outcome(result, Answers.json(result)));
+      }
       return run(
           call,
           () -> {
@@ -173,6 +181,7 @@ final class DoRoute implements DirectRoute {
     private CompletionStage<Outcome> raw(Session session, Operations operations) {
       DoRequest asked =
           DoRequest.ofQuery(request.getUri().query().toMultiMap(), header("Countersign-Signature"));
+      entry.asked(asked);
       Call call = entry.call(service.policy(), session, asked.sentence());
       var unused = call.decision();
       if (request.entity().getContentLengthOption().orElse(Long.MAX_VALUE) <= SMALL_BYTES
@@ -232,7 +241,7 @@ final class DoRoute implements DirectRoute {
     private static Result stream(
         Operations operations, Call call, Input input, InputStream in, OutputStream out) {
       try {
-        return operations.stream(call, in, out, input.signature(), input.timeout());
+        return operations.stream(call, in, out, input);
       } catch (IOException e) {
         throw incomplete();
       }
@@ -340,7 +349,7 @@ final class DoRoute implements DirectRoute {
 
   private static ServiceException tooLarge() {
     return ServiceException.tooLarge(
-        "a JSON call has at most %d bytes, sent within %d s: send larger data as the raw body, with ?op=&from=&to=&type="
+        "a JSON call has at most %d bytes, sent within %d s: split a batch, or send larger data as the raw body, with ?op=&from=&to=&type="
             .formatted(MAX_JSON_BYTES, BODY_TIME.toSeconds()));
   }
 

@@ -25,6 +25,7 @@ public final class Call {
   private @Nullable Decision decision;
   private @Nullable String request;
   private @Nullable String rejection;
+  private int earlierKeys;
 
   public Call(Policy policy, Caller caller, Sentence sentence) {
     this.policy = policy;
@@ -98,7 +99,17 @@ public final class Call {
     return decision().type();
   }
 
+  /** Starts an item of a batch. The keys of earlier items are not listed again. */
+  void nextItem() {
+    earlierKeys = keys.size();
+  }
+
   void used(String uid, Mechanism mechanism) {
+    for (int i = 0; i < earlierKeys; i++) {
+      if (keys.get(i).equals(uid) && mechanisms.get(i).equals(mechanism.toString())) {
+        return;
+      }
+    }
     keys.add(uid);
     mechanisms.add(mechanism.toString());
   }

@@ -28,23 +28,23 @@ final class Encryption {
     this.raw = raw;
   }
 
-  byte[] encrypt(Call call, byte[] plaintext) throws GeneralSecurityException {
+  byte[] encrypt(Call call, byte[] context, byte[] plaintext) throws GeneralSecurityException {
     return call.outgoing().managed()
-        ? seal(call, plaintext, false)
-        : raw.encrypt(keys.current(call), plaintext);
+        ? seal(call, context, plaintext, false)
+        : raw.encrypt(keys.current(call), context, plaintext);
   }
 
-  void encrypt(Call call, Plaintext plaintext, OutputStream out)
+  void encrypt(Call call, byte[] context, Plaintext plaintext, OutputStream out)
       throws GeneralSecurityException, IOException {
     if (plaintext.isWhole()) {
-      out.write(encrypt(call, plaintext.bytes()));
+      out.write(encrypt(call, context, plaintext.bytes()));
       return;
     }
     if (!call.outgoing().managed()) {
       throw unmanagedTooLarge();
     }
     byte[] key = Envelope.random(Segments.KEY);
-    byte[] line = seal(call, key, true);
+    byte[] line = seal(call, context, key, true);
     out.write(line);
     out.write('\n');
     Segments.encrypt(key, line, plaintext, out);
@@ -55,7 +55,7 @@ final class Encryption {
         "unmanaged encryption takes at most 1 MiB: split the data, or use a managed rule");
   }
 
-  private byte[] seal(Call call, byte[] plaintext, boolean segmented)
+  private byte[] seal(Call call, byte[] context, byte[] plaintext, boolean segmented)
       throws GeneralSecurityException {
     Keys.Version key = keys.current(call);
     Envelope envelope = Envelope.create(key);
@@ -63,7 +63,7 @@ final class Encryption {
         Header.of(call, key.mechanism(), key.uid())
             .forEncryption(envelope.ephemeral(), segmented)
             .encode();
-    Envelope.Sealed sealed = envelope.seal(header, plaintext);
+    Envelope.Sealed sealed = envelope.seal(associated(header, context), plaintext);
     return Compact.join(
         header,
         Compact.encode(envelope.wrapped()),
@@ -77,10 +77,10 @@ final class Encryption {
    *
    * @param start all of the data, or more than {@link #MAX_COMPACT} bytes of it
    */
-  Plaintext decrypt(Call call, byte[] start, InputStream rest) throws IOException {
+  Plaintext decrypt(Call call, byte[] context, byte[] start, InputStream rest) throws IOException {
     try {
       if (!call.incoming().managed()) {
-        return Plaintext.of(call.type(), openRaw(call, start));
+        return Plaintext.of(call.type(), openRaw(call, context, start));
       }
       int lineEnd = Compact.indexOf(start, '\n', 0, Math.min(start.length, 2 * Header.MAX_ENCODED));
       if (lineEnd > 0 && start.length - lineEnd > Segments.KEY) {
@@ -89,18 +89,19 @@ final class Encryption {
             new SequenceInputStream(
                 new ByteArrayInputStream(start, lineEnd + 1, start.length - lineEnd - 1), rest);
         return Plaintext.read(
-            call.type(), Segments.decrypt(open(call, line, true), line, segments));
+            call.type(), Segments.decrypt(open(call, context, line, true), line, segments));
       }
       if (start.length > MAX_COMPACT) {
         throw Rejected.malformed();
       }
-      return Plaintext.of(call.type(), open(call, start, false));
+      return Plaintext.of(call.type(), open(call, context, start, false));
     } catch (GeneralSecurityException e) {
       throw Rejected.notAuthentic();
     }
   }
 
-  private byte[] open(Call call, byte[] jwe, boolean segmented) throws GeneralSecurityException {
+  private byte[] open(Call call, byte[] context, byte[] jwe, boolean segmented)
+      throws GeneralSecurityException {
     byte[][] parts = Compact.split(jwe, JWE_PARTS);
     Header header = Header.decode(parts[0]);
     if (header.segmented() != segmented) {
@@ -110,15 +111,20 @@ final class Encryption {
         new Envelope.Sealed(
             Compact.decode(parts[2]), Compact.decode(parts[3]), Compact.decode(parts[4]));
     return Envelope.recover(keys.named(call, header), Compact.decode(parts[1]), header.ephemeral())
-        .open(parts[0], sealed);
+        .open(associated(parts[0], context), sealed);
   }
 
-  private byte[] openRaw(Call call, byte[] data) {
+  /** The context is the JWE AAD of RFC 7516, section 5.1, step 14. The output does not hold it. */
+  private static byte[] associated(byte[] header, byte[] context) {
+    return context.length == 0 ? header : Compact.join(header, Compact.encode(context));
+  }
+
+  private byte[] openRaw(Call call, byte[] context, byte[] data) {
     if (data.length > MAX_COMPACT) {
       throw Rejected.malformed();
     }
     for (Keys.Version key : keys.candidates(call)) {
-      Optional<byte[]> plaintext = raw.decrypt(key, data);
+      Optional<byte[]> plaintext = raw.decrypt(key, context, data);
       if (plaintext.isPresent()) {
         call.used(key.uid(), key.mechanism());
         return plaintext.get();

@@ -15,6 +15,8 @@ import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
 import java.security.ProviderException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class Operations {
   private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
   private static final byte[] DETACHED = {};
+  private static final int MIN_DATA_KEY = 16;
+  private static final int DEFAULT_DATA_KEY = 32;
+  private static final int MAX_DATA_KEY = 64;
 
   private interface Step<T> {
     T run() throws GeneralSecurityException, IOException;
@@ -44,18 +49,41 @@ public final class Operations {
 
   /** Performs a call on data in memory. A managed signature or MAC holds the data. */
   public Result perform(Call call, Input input) {
-    return inMemory(() -> checked(call, input.signature(), () -> whole(call, input)));
+    return inMemory(() -> checked(call, input, () -> whole(call, input)));
+  }
+
+  /** Performs a call on each item. The first failure ends the batch, and names its item. */
+  public Result performAll(Call call, List<Input> items) {
+    if (call.waitsForRing() || call.sentence().op() == Operation.RANDOM) {
+      throw ServiceException.badRequest(
+          "random and signing with a ring key take no items: make one call for each");
+    }
+    List<Result> results = new ArrayList<>(items.size());
+    for (Input item : items) {
+      call.nextItem();
+      try {
+        results.add(perform(call, item));
+      } catch (ServiceException e) {
+        throw e.inItem(results.size());
+      }
+    }
+    return new Result.Batch(results);
   }
 
   private Result whole(Call call, Input input) throws GeneralSecurityException, IOException {
     byte[] data = input.data();
     byte[] signature = input.signature();
+    byte[] context = input.context();
     return switch (call.sentence().op()) {
-      case ENCRYPT -> encrypted(call, Plaintext.of(call.type(), data));
-      case TRANSLATE ->
-          encrypted(call, encryption.decrypt(call, data, InputStream.nullInputStream()));
+      case ENCRYPT -> encrypted(call, context, Plaintext.of(call.type(), data));
+      case TRANSLATE, REWRAP ->
+          encrypted(
+              call,
+              context,
+              encryption.decrypt(call, context, data, InputStream.nullInputStream()));
       case DECRYPT -> {
-        Plaintext plaintext = encryption.decrypt(call, data, InputStream.nullInputStream());
+        Plaintext plaintext =
+            encryption.decrypt(call, context, data, InputStream.nullInputStream());
         yield new Result.Data(bytes(plaintext), false);
       }
       case SIGN, MAC ->
@@ -65,11 +93,28 @@ public final class Operations {
               ? new Result.Verdict(true, signing.verify(call, data))
               : verified(call, Plaintext.of(call.type(), data), signature);
       case RANDOM -> random(call.type(), input.size());
+      case DATA_KEY -> dataKey(call, input);
     };
   }
 
-  private Result encrypted(Call call, Plaintext plaintext) throws GeneralSecurityException {
-    return new Result.Data(encryption.encrypt(call, bytes(plaintext)), call.outgoing().managed());
+  private Result dataKey(Call call, Input input) throws GeneralSecurityException {
+    int size = input.size() == 0 ? DEFAULT_DATA_KEY : input.size();
+    if (input.data().length > 0) {
+      throw ServiceException.badRequest("data-key takes no data: leave it out");
+    }
+    if (size < MIN_DATA_KEY || size > MAX_DATA_KEY) {
+      throw ServiceException.badRequest(
+          "a data key has %d to %d bytes: change the size".formatted(MIN_DATA_KEY, MAX_DATA_KEY));
+    }
+    call.type().checkSize(size);
+    byte[] key = Envelope.random(size);
+    return new Result.DataKey(key, encryption.encrypt(call, input.context(), key));
+  }
+
+  private Result encrypted(Call call, byte[] context, Plaintext plaintext)
+      throws GeneralSecurityException {
+    return new Result.Data(
+        encryption.encrypt(call, context, bytes(plaintext)), call.outgoing().managed());
   }
 
   private static byte[] bytes(Plaintext plaintext) {
@@ -117,22 +162,31 @@ public final class Operations {
   public Result stream(
       Call call, InputStream in, OutputStream out, byte @Nullable [] signature, Duration timeout)
       throws IOException {
+    return stream(call, in, out, new Input(DETACHED, signature, 0, timeout));
+  }
+
+  /** Performs a streamed call whose other arguments, such as a context, are in {@code input}. */
+  public Result stream(Call call, InputStream in, OutputStream out, Input input)
+      throws IOException {
+    byte[] signature = input.signature();
+    byte[] context = input.context();
     return checked(
         call,
-        signature,
+        input,
         () ->
             switch (call.sentence().op()) {
-              case ENCRYPT -> written(call, Plaintext.read(call.type(), in), out);
-              case DECRYPT, TRANSLATE ->
-                  written(call, encryption.decrypt(call, start(in), in), out);
+              case ENCRYPT -> written(call, context, Plaintext.read(call.type(), in), out);
+              case DECRYPT, TRANSLATE, REWRAP ->
+                  written(call, context, encryption.decrypt(call, context, start(in), in), out);
               case SIGN, MAC ->
-                  signing.sign(call, Plaintext.read(call.type(), in), DETACHED, timeout);
+                  signing.sign(call, Plaintext.read(call.type(), in), DETACHED, input.timeout());
               case VERIFY, VERIFY_MAC ->
                   signature == null
                       ? new Result.Verdict(true, signing.verify(call, start(in)))
                       : verified(call, Plaintext.read(call.type(), in), signature);
-              case RANDOM ->
-                  throw ServiceException.badRequest("random takes no data: send JSON with a size");
+              case RANDOM, DATA_KEY ->
+                  throw ServiceException.badRequest(
+                      call.sentence().op() + " takes no data: send JSON with a size");
             });
   }
 
@@ -140,12 +194,12 @@ public final class Operations {
     return in.readNBytes(Encryption.MAX_COMPACT + 1);
   }
 
-  private Result written(Call call, Plaintext plaintext, OutputStream out)
+  private Result written(Call call, byte[] context, Plaintext plaintext, OutputStream out)
       throws GeneralSecurityException, IOException {
     if (call.sentence().op() == Operation.DECRYPT) {
       plaintext.copyTo(out);
     } else {
-      encryption.encrypt(call, plaintext, out);
+      encryption.encrypt(call, context, plaintext, out);
     }
     return new Result.Written();
   }
@@ -160,13 +214,19 @@ public final class Operations {
     return inMemory(() -> signing.jwks(policy, caller));
   }
 
-  private static Result checked(Call call, byte @Nullable [] signature, Step<Result> step)
-      throws IOException {
+  private static Result checked(Call call, Input input, Step<Result> step) throws IOException {
     call.decision();
     Operation op = call.sentence().op();
     boolean verifies = op == Operation.VERIFY || op == Operation.VERIFY_MAC;
-    if (signature != null && !verifies) {
+    if (input.signature() != null && !verifies) {
       throw ServiceException.badRequest(op + " takes no signature: leave it out");
+    }
+    if (input.context().length > 0 && !op.encrypts() && op != Operation.DECRYPT) {
+      throw ServiceException.badRequest(op + " takes no context: leave it out");
+    }
+    if (input.context().length == 0 && call.decision().requiresContext()) {
+      throw ServiceException.badRequest(
+          "the policy requires a context for this call: give one, such as the row's id");
     }
     try {
       return translated(step);
@@ -178,8 +238,8 @@ public final class Operations {
       throw new ServiceException(
           422,
           "decryption-failed",
-          "the data cannot be decrypted: check that it is whole and unchanged, and that from, to"
-              + " and type are those of its encryption");
+          "the data cannot be decrypted: check that it is whole and unchanged, and that from, to,"
+              + " type and context are those of its encryption");
     }
   }
 

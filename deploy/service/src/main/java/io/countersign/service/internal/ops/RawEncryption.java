@@ -21,13 +21,15 @@ final class RawEncryption {
     this.nonces = nonces;
   }
 
-  byte[] encrypt(Keys.Version key, byte[] clear) throws GeneralSecurityException {
+  byte[] encrypt(Keys.Version key, byte[] context, byte[] clear) throws GeneralSecurityException {
     if (key.mechanism() == Mechanism.A256GCM) {
       nonces.spend(key.uid());
       return join(
           NONE,
           key.handle()
-              .use((own, provider) -> Envelope.sealGcm(Envelope.gcm(provider), own, NONE, clear)));
+              .use(
+                  (own, provider) ->
+                      Envelope.sealGcm(Envelope.gcm(provider), own, context, clear)));
     }
     Envelope envelope = Envelope.create(key);
     ECKey sender = envelope.ephemeral();
@@ -35,7 +37,7 @@ final class RawEncryption {
         sender == null
             ? envelope.wrapped()
             : Envelope.concat(sender.getX().decode(), sender.getY().decode());
-    return join(prefix, envelope.seal(NONE, clear));
+    return join(prefix, envelope.seal(context, clear));
   }
 
   private static byte[] join(byte[] prefix, Envelope.Sealed sealed) {
@@ -43,7 +45,7 @@ final class RawEncryption {
   }
 
   /** Returns the clear data, or nothing if this key does not open it. */
-  Optional<byte[]> decrypt(Keys.Version key, byte[] data) {
+  Optional<byte[]> decrypt(Keys.Version key, byte[] context, byte[] data) {
     Mechanism mechanism = key.mechanism();
     ByteBuffer rest = ByteBuffer.wrap(data);
     try {
@@ -53,7 +55,7 @@ final class RawEncryption {
             key.handle()
                 .use(
                     (own, provider) ->
-                        Envelope.openGcm(Envelope.gcm(provider), own, NONE, sealed)));
+                        Envelope.openGcm(Envelope.gcm(provider), own, context, sealed)));
       }
       byte[] wrapped = take(rest, Envelope.wrappedLength(mechanism));
       ECKey sender =
@@ -63,7 +65,7 @@ final class RawEncryption {
                   Base64URL.encode(take(rest, Envelope.COORDINATE)))
               : null;
       return Optional.of(
-          Envelope.recover(key, wrapped, sender).open(NONE, sealed(rest, mechanism)));
+          Envelope.recover(key, wrapped, sender).open(context, sealed(rest, mechanism)));
     } catch (GeneralSecurityException | Rejected e) {
       return Optional.empty();
     }

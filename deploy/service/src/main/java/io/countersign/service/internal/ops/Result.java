@@ -1,6 +1,7 @@
 package io.countersign.service.internal.ops;
 
 import io.countersign.client.RequestStatus;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The outcome of a call that did not fail. The arrays are not copied. */
@@ -19,6 +20,12 @@ public sealed interface Result {
    * @param payload the content of a valid JWS that came without separate data
    */
   record Verdict(boolean valid, byte @Nullable [] payload) implements Result {}
+
+  /** A new key for the caller's own use, and its ciphertext. */
+  record DataKey(byte[] key, byte[] wrapped) implements Result {}
+
+  /** The results of a batch, in the order of its items. */
+  record Batch(List<Result> items) implements Result {}
 
   /** A request that the ring has not yet signed. */
   record Pending(RequestStatus status) implements Result {}

@@ -29,7 +29,9 @@ public final class Consistency {
     for (Rule rule : rules) {
       Decision own = rule.decision();
       Decision first = terms.computeIfAbsent(rule.sentence(), sentence -> own);
-      if (!first.incoming().equals(own.incoming()) || !first.outgoing().equals(own.outgoing())) {
+      if (!first.incoming().equals(own.incoming())
+          || !first.outgoing().equals(own.outgoing())
+          || first.requiresContext() != own.requiresContext()) {
         findings.add(
             own.line(),
             "line %d allows '%s' on other terms: give both the same, or use another type"
@@ -106,8 +108,10 @@ public final class Consistency {
         .toList();
   }
 
+  /** Leaves out rewrap, which accepts its own output but lets nobody read it. */
   private static Map<Flow, List<Use>> readers(Policy policy) {
     return policy.rules().stream()
+        .filter(rule -> rule.sentence().op() != Operation.REWRAP)
         .flatMap(rule -> rule.decision().incoming().map(side -> Use.of(rule, side)).stream())
         .collect(Collectors.groupingBy(Use::flow));
   }

@@ -29,6 +29,9 @@ public record Explanation(boolean allowed, int line, List<String> reasons) {
     terms.add("data: %s, %d to %d bytes".formatted(type.form(), type.minSize(), type.maxSize()));
     decision.incoming().ifPresent(side -> terms.add("accepts: " + describe(side, side.managed())));
     decision.outgoing().ifPresent(side -> terms.add("produces: " + describe(side, false)));
+    if (decision.requiresContext()) {
+      terms.add("requires: a context");
+    }
     return terms;
   }
 

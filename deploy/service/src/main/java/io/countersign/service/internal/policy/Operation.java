@@ -12,7 +12,9 @@ public enum Operation {
   MAC,
   VERIFY_MAC,
   TRANSLATE,
-  RANDOM;
+  RANDOM,
+  REWRAP,
+  DATA_KEY;
 
   /**
    * @throws ServiceException if the word names no operation
@@ -32,7 +34,7 @@ public enum Operation {
   public Optional<Mechanism.Kind> kind() {
     return switch (this) {
       case SIGN, VERIFY -> Optional.of(Mechanism.Kind.SIGNATURE);
-      case ENCRYPT, DECRYPT, TRANSLATE -> Optional.of(Mechanism.Kind.ENCRYPTION);
+      case ENCRYPT, DECRYPT, TRANSLATE, REWRAP, DATA_KEY -> Optional.of(Mechanism.Kind.ENCRYPTION);
       case MAC, VERIFY_MAC -> Optional.of(Mechanism.Kind.MAC);
       case RANDOM -> Optional.empty();
     };
@@ -40,12 +42,21 @@ public enum Operation {
 
   /** Returns true if the operation opens or checks protected data. */
   public boolean consumes() {
-    return this == VERIFY || this == DECRYPT || this == VERIFY_MAC || this == TRANSLATE;
+    return this == VERIFY
+        || this == DECRYPT
+        || this == VERIFY_MAC
+        || this == TRANSLATE
+        || this == REWRAP;
   }
 
   /** Returns true if the operation protects data. */
   public boolean produces() {
-    return this == SIGN || this == ENCRYPT || this == MAC || this == TRANSLATE;
+    return this == SIGN || this == MAC || encrypts();
+  }
+
+  /** Returns true if the operation yields a ciphertext. */
+  public boolean encrypts() {
+    return this == ENCRYPT || this == TRANSLATE || this == REWRAP || this == DATA_KEY;
   }
 
   @Override

@@ -37,15 +37,17 @@ final class RuleReader {
     for (Operation op : ops) {
       Optional<Protection> incoming = op.consumes() ? side(op, true) : Optional.empty();
       Optional<Protection> outgoing = op.produces() ? side(op, false) : Optional.empty();
+      boolean requiresContext = op.encrypts() && entry.flag("require-context", false);
       for (DataType type : types) {
-        if (op == Operation.RANDOM && type.form() != DataType.Form.BYTES) {
-          entry.problem("type", "random yields bytes, but " + type.name() + " has another form");
+        if ((op == Operation.RANDOM || op == Operation.DATA_KEY)
+            && type.form() != DataType.Form.BYTES) {
+          entry.problem("type", op + " yields bytes, but " + type.name() + " has another form");
         }
         rules.add(
             new Rule(
                 who,
                 new Sentence(op, from, to, type.name()),
-                new Decision(entry.line(), type, incoming, outgoing)));
+                new Decision(entry.line(), type, incoming, outgoing, requiresContext)));
       }
     }
     if (!ops.isEmpty()) {

@@ -2,10 +2,13 @@ package io.countersign.service.internal.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.link.Terminal;
+import io.countersign.client.service.DataKey;
+import io.countersign.client.service.Item;
 import io.countersign.client.service.Operation;
 import io.countersign.client.service.Sentence;
 import io.countersign.client.service.ServiceClient;
@@ -52,6 +55,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -182,12 +186,7 @@ class ServiceApiTest {
     byte[] data = {1, 2, 3};
     Path file = Files.write(folder.resolve("invoice"), data);
     ByteArrayOutputStream detached = new ByteArrayOutputStream();
-    try (ServiceClient client =
-        ServiceClient.builder()
-            .server(URI.create("https://127.0.0.1:" + api.port()))
-            .trust(folder.resolve(WebCertificate.GENERATED))
-            .password("local:demo", PASSWORD.toCharArray())
-            .build()) {
+    try (ServiceClient client = client()) {
       client.perform(sign, file, detached);
 
       assertThat(client.verify(verify, file, detached.toByteArray())).isTrue();
@@ -195,6 +194,104 @@ class ServiceApiTest {
       assertThat(client.verify(verify, client.perform(sign, data))).contains(data);
     }
     assertThat(audit.tail(1).get(0)).contains("logoff");
+  }
+
+  private ServiceClient client() throws Exception {
+    return ServiceClient.builder()
+        .server(URI.create("https://127.0.0.1:" + api.port()))
+        .trust(folder.resolve(WebCertificate.GENERATED))
+        .password("local:demo", PASSWORD.toCharArray())
+        .build();
+  }
+
+  @Test
+  void aBatchKeepsItsOrderAndHasOneAuditEntry() throws Exception {
+    Sentence encrypt = new Sentence(Operation.ENCRYPT, "billing", "archive", "invoice");
+    Sentence rewrap = encrypt.with(Operation.REWRAP);
+    List<byte[]> rows =
+        IntStream.range(0, 250).mapToObj(i -> ("row " + i).getBytes(UTF_8)).toList();
+    try (ServiceClient client = client()) {
+      List<byte[]> sealed = client.performAll(encrypt, items(rows, rows));
+      List<byte[]> moved = client.performAll(rewrap, items(sealed, rows));
+
+      assertThat(audit.tail(1).get(0))
+          .contains("rewrap", "\"items\":250", "\"contexts\":250")
+          .hasSizeLessThan(2000);
+      assertThat(client.performAll(encrypt.with(Operation.DECRYPT), items(moved, rows)))
+          .containsExactlyElementsOf(rows);
+      List<Item> copied = items(List.of(sealed.get(0), sealed.get(0)), rows);
+      assertThatThrownBy(() -> client.performAll(rewrap, copied))
+          .hasMessageContaining("items[1]: the data cannot be decrypted");
+    }
+    String verify =
+        "{'op':'verify',%s,'items':[{'data':'%s'},{'data':'AAAA'}]}"
+            .formatted(SENTENCE, field(call("sign", "AAAA"), "data"));
+    assertThat(json(post("/v1/do", verify)).findValuesAsText("valid"))
+        .containsExactly("true", "false");
+    assertThat(audit.tail(1).get(0)).contains("invalid");
+  }
+
+  private static List<Item> items(List<byte[]> data, List<byte[]> contexts) {
+    return IntStream.range(0, data.size())
+        .mapToObj(i -> new Item(data.get(i), contexts.get(i)))
+        .toList();
+  }
+
+  @Test
+  void dataKeysAndStreamsOpenOnlyWithTheirContext() throws Exception {
+    Sentence decrypt = new Sentence(Operation.DECRYPT, "billing", "archive", "backup");
+    byte[] context = new byte[256];
+    Arrays.fill(context, (byte) 0xfb); // Its base64 has '+', '/' and '='.
+    byte[] data = new byte[1_200_000];
+    Path file = Files.write(folder.resolve("backup"), data);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (ServiceClient client = client()) {
+      DataKey made = client.dataKey(decrypt.with(Operation.DATA_KEY), 24, context);
+      assertThat(client.perform(decrypt, made.wrapped(), context))
+          .hasSize(24)
+          .isEqualTo(made.key());
+      assertThatThrownBy(() -> client.perform(decrypt, made.wrapped()))
+          .hasMessageContaining("cannot be decrypted");
+
+      client.perform(decrypt.with(Operation.ENCRYPT), file, context, out);
+      Files.write(file, out.toByteArray());
+      out.reset();
+      assertThatThrownBy(() -> client.perform(decrypt, file, out))
+          .hasMessageContaining("cannot be decrypted");
+      client.perform(decrypt, file, context, out);
+      assertThat(Arrays.equals(out.toByteArray(), data)).isTrue();
+    }
+  }
+
+  @Test
+  void badBatchesContextsAndDataKeysAreRefusedByName() throws Exception {
+    String encrypt = "{'op':'encrypt'," + SENTENCE;
+    String key = "{'op':'data-key','from':'billing','to':'archive','type':'backup'";
+    String[][] cases = {
+      {encrypt + ",'items':[]}", "400 items must be"},
+      {encrypt + ",'items':[{},1]}", "400 items must be"},
+      {encrypt + ",'items':[{", "400 the body is not"},
+      {encrypt + ",'items':[{}],'items':[{}]}", "400 items is given twice"},
+      {encrypt + ",'items':[{},{'op':'decrypt'}]}", "400 items[1]: 'op' is not"},
+      {encrypt + ",'items':[{}],'context':'AAAA'}", "400 a batch has no"},
+      {encrypt + ",'items':[" + "{},".repeat(250) + "{}]}", "413 a batch has at most"},
+      {encrypt + ",'context':''}", "400 a context has"},
+      {encrypt + ",'context':'" + "A".repeat(343) + "='}", "400 a context has"},
+      {"{'op':'sign'," + SENTENCE + ",'context':'AAAA'}", "400 sign takes no context"},
+      {
+        "{'op':'sign','from':'pipeline','to':'customers','type':'artifact','items':[{}]}",
+        "400 random and signing"
+      },
+      {"{'op':'data-key'," + SENTENCE + ",'items':[{}]}", "403 no rule"},
+      {key + ",'size':15}", "400 a data key has"},
+      {key + ",'size':65}", "400 a data key has"},
+      {key + ",'data':'AAAA'}", "400 data-key takes no data"},
+    };
+    for (String[] bad : cases) {
+      HttpResponse<byte[]> answer = post("/v1/do", bad[0]);
+      assertThat(answer.statusCode() + " " + field(answer, "detail")).startsWith(bad[1]);
+    }
+    assertThat(field(post("/v1/do?op=data-key" + BACKUP, ""), "detail")).contains("send JSON");
   }
 
   @Test

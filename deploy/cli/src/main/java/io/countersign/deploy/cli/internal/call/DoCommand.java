@@ -3,7 +3,9 @@ package io.countersign.deploy.cli.internal.call;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.InputFile;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.service.BatchFile;
 import io.countersign.client.ClientException;
+import io.countersign.client.service.DataKey;
 import io.countersign.client.service.Operation;
 import io.countersign.client.service.PendingException;
 import io.countersign.client.service.Sentence;
@@ -19,6 +21,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,14 +59,15 @@ public final class DoCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "OP",
-      description = "encrypt, decrypt, translate, sign, verify, mac, verify-mac or random.")
+      description =
+          "encrypt, decrypt, rewrap, translate, data-key, sign, verify, mac, verify-mac or random.")
   private String word = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "The data ('-' is standard input). Not for random.")
+      description = "The data ('-' is standard input). Not for random or data-key.")
   private @Nullable String file;
 
   @Option(
@@ -88,7 +92,8 @@ public final class DoCommand implements Callable<Integer> {
       paramLabel = "OUT",
       description =
           "Where to write the result ('-' is standard output). Default: FILE.enc, FILE.sig or"
-              + " FILE.mac; for decrypt, FILE without .enc; otherwise FILE.out.")
+              + " FILE.mac; for decrypt, FILE without .enc; otherwise FILE.out."
+              + " data-key writes the key to OUT, and its ciphertext to OUT.enc.")
   private @Nullable String output;
 
   @Option(names = "--force", description = "Replace an existing output file.")
@@ -100,7 +105,24 @@ public final class DoCommand implements Callable<Integer> {
       description = "The signature or MAC to verify (default: FILE.sig or FILE.mac).")
   private @Nullable String signature;
 
-  @Option(names = "--size", paramLabel = "BYTES", description = "For random (default: 32).")
+  @Option(
+      names = "--context",
+      paramLabel = "TEXT",
+      description =
+          "Associated data in ASCII, such as a row's id. The ciphertext opens only with the same.")
+  private @Nullable String context;
+
+  @Option(
+      names = "--batch",
+      description =
+          "FILE and the result are JSON arrays of up to 250 objects with data and optionally"
+              + " context, in base64.")
+  private boolean batch;
+
+  @Option(
+      names = "--size",
+      paramLabel = "BYTES",
+      description = "For random and data-key (default: 32).")
   private int size = 32;
 
   @Option(
@@ -122,6 +144,9 @@ public final class DoCommand implements Callable<Integer> {
     Operation op = sentence.op();
     requireFitting(op);
     try {
+      if (op == Operation.DATA_KEY) {
+        return dataKey(sentence).code();
+      }
       return (op.verifies() ? verify(sentence) : produce(sentence)).code();
     } catch (PendingException e) {
       Console.say(e.getMessage() + ". To fetch it later, add --request " + e.request());
@@ -149,11 +174,28 @@ public final class DoCommand implements Callable<Integer> {
   }
 
   private void requireFitting(Operation op) {
-    refuseIf(file == null && op != Operation.RANDOM, "needs a FILE, or '-' for standard input");
-    refuseIf(file != null && op == Operation.RANDOM, "takes no FILE: name its output with -o");
+    boolean generates = op == Operation.RANDOM || op == Operation.DATA_KEY;
+    refuseIf(file == null && !generates, "needs a FILE, or '-' for standard input");
+    refuseIf(file != null && generates, "takes no FILE: name its output with -o");
     refuseIf(signature != null && !op.verifies(), "takes no --signature: name its output with -o");
     refuseIf(output != null && op.verifies(), "writes nothing: remove --output");
     refuseIf(request != null && op != Operation.SIGN, "takes no --request: remove it");
+    refuseIf(
+        batch && (generates || op.verifies() || request != null), "takes no --batch: remove it");
+    if (context != null) {
+      refuseIf(
+          op.verifies() || op == Operation.SIGN || op == Operation.MAC || op == Operation.RANDOM,
+          "takes no --context: remove it");
+      refuseIf(batch, "takes no --context with --batch: put it into each item");
+      // Other characters depend on the locale, so the data might not open on another machine.
+      refuseIf(
+          !context.matches("[ -~]{1,256}"),
+          "needs a --context of 1 to 256 printable ASCII characters");
+    }
+  }
+
+  private byte @Nullable [] contextBytes() {
+    return context == null ? null : context.getBytes(StandardCharsets.US_ASCII);
   }
 
   private void refuseIf(boolean wrong, String problem) {
@@ -206,14 +248,41 @@ public final class DoCommand implements Callable<Integer> {
     return valid ? ExitCode.DONE : ExitCode.BAD_SIGNATURE;
   }
 
-  private ExitCode produce(Sentence sentence) throws IOException, InterruptedException {
-    Operation op = sentence.op();
+  private OutputFile outputFile(String name) throws IOException {
     List<Path> inputs = new ArrayList<>(caller.inputs());
     inputs.addAll(
         file == null ? CommandInputs.of(options) : CommandInputs.of(options, source().path()));
-    OutputFile out =
-        OutputFile.of(destination(op), OutputFile.Existing.forced(force), inputs)
-            .apartFromJson(options.json());
+    return OutputFile.of(name, OutputFile.Existing.forced(force), inputs)
+        .apartFromJson(options.json());
+  }
+
+  private ExitCode dataKey(Sentence sentence) throws IOException, InterruptedException {
+    String name = output == null ? OutputFile.STANDARD_OUTPUT : output;
+    refuseIf(name.equals(OutputFile.STANDARD_OUTPUT), "writes OUT and OUT.enc: add -o OUT");
+    OutputFile clear = outputFile(name);
+    OutputFile wrapped = outputFile(name + ENCRYPTED);
+    refuseIf(clear.mayBeTerminal(), "gives binary data: name a file with -o");
+    clear.requireReplaceable(content -> false);
+    wrapped.requireReplaceable(content -> false);
+    try (ServiceClient client = connect()) {
+      DataKey made = client.dataKey(sentence, size, contextBytes());
+      // The ciphertext comes first, so that nobody uses a key that cannot be recovered.
+      wrapped.writeStaged(staged -> Files.write(staged, made.wrapped()));
+      clear.writeStagedPrivately(staged -> Files.write(staged, made.key()));
+    }
+    if (options.json()) {
+      Console.json(Map.of("op", word, "output", clear.toString(), "wrapped", wrapped.toString()));
+    } else {
+      Console.print(
+          "wrote %s and %s. Keep the second, and delete the first after use"
+              .formatted(clear, wrapped));
+    }
+    return ExitCode.DONE;
+  }
+
+  private ExitCode produce(Sentence sentence) throws IOException, InterruptedException {
+    Operation op = sentence.op();
+    OutputFile out = outputFile(destination(op));
     refuseIf(out.mayBeTerminal(), "may give binary data: use --output FILE, or a pipe");
     if (op != Operation.DECRYPT) {
       out.requireReplaceable(content -> false);
@@ -240,9 +309,14 @@ public final class DoCommand implements Callable<Integer> {
         out.write(client.awaitSignature(request));
       } else if (sentence.op() == Operation.RANDOM) {
         out.write(client.random(sentence, size));
+      } else if (batch) {
+        try (InputStream in = source().open()) {
+          BatchFile given = BatchFile.read(in);
+          out.write(given.with(client.performAll(sentence, given.items())));
+        }
       } else {
         try (InputFile input = InputFile.of(source())) {
-          client.perform(sentence, input.path(), out);
+          client.perform(sentence, input.path(), contextBytes(), out);
         }
       }
     } catch (InterruptedException e) {
@@ -264,7 +338,7 @@ public final class DoCommand implements Callable<Integer> {
           name.matches("(?s).*[^/.-]\\" + ENCRYPTED)
               ? name.substring(0, name.length() - ENCRYPTED.length())
               : name + ".out";
-      case TRANSLATE, RANDOM -> name + ".out";
+      case TRANSLATE, REWRAP, DATA_KEY, RANDOM -> name + ".out";
     };
   }
 }
