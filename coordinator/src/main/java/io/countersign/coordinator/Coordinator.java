@@ -282,6 +282,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.GetStatus.class, this::onStatus)
         .onMessage(CoordinatorCommand.GetCustody.class, this::onGetCustody)
         .onMessage(CoordinatorCommand.GetProgress.class, this::onGetProgress)
+        .onMessage(CoordinatorCommand.ReportHead.class, this::onReportHead)
         .onMessage(CoordinatorCommand.Refused.class, this::onRefused)
         .onMessage(InternalMessage.FromChannel.class, m -> onChannelNotice(m.notice()))
         .onMessage(InternalMessage.FromRequest.class, this::onFromRequest)
@@ -460,6 +461,13 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   private Behavior<Message> onGetLocks(CoordinatorCommand.GetLocks message) {
     message.replyTo().tell(LockReports.view(ring.snapshot(), board.latest()));
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> onReportHead(CoordinatorCommand.ReportHead message) {
+    monitor.tell(
+        new HealthMonitor.ServiceHead(message.service(), message.head(), message.replyTo()));
+    auditWriter.tell(new AuditWriter.HeadReported(message.service(), message.head()));
     return Behaviors.same();
   }
 

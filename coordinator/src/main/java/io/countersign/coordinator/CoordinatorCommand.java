@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.rehearsal.Answer;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.HeadStatement;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.time.Duration;
 import java.util.List;
@@ -183,6 +184,10 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
 
   /** Asks for the state of the shares that approvers lock. */
   record GetLocks(ActorRef<LocksView> replyTo) implements CoordinatorCommand {}
+
+  /** Reports a service's log head, and asks for the highest that it reported before, if any. */
+  record ReportHead(String service, HeadStatement head, ActorRef<List<HeadStatement>> replyTo)
+      implements CoordinatorCommand {}
 
   /** Passes on a rehearsal's question, and asks for its answer so far. The types are internal. */
   record Rehearse(String requester, Question question, ActorRef<Answer> replyTo)

@@ -84,6 +84,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(CoordinatorCommand.AskTokens.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.ChangeDelegation.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.TakeRecord.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.ReportHead.class, this::onReportHead)
         .onMessage(InternalMessage.LogLost.class, m -> onLogLost(m.cause()))
         .onMessage(InternalMessage.FromRequest.class, m -> onRequestNotice(m.notice()))
         .onMessage(
@@ -119,6 +120,12 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
 
   private Behavior<Message> onStatus(CoordinatorCommand.GetStatus message) {
     message.replyTo().tell(remains.status().apply(message.requester()).halted(halt.reason()));
+    return this;
+  }
+
+  /** Witnesses nothing. The service repeats its head. */
+  private Behavior<Message> onReportHead(CoordinatorCommand.ReportHead message) {
+    message.replyTo().tell(List.of());
     return this;
   }
 

@@ -86,6 +86,7 @@ final class Routes {
   private final RequestRoutes requests;
   private final InboxRoutes inbox;
   private final RehearsalRoutes rehearsal;
+  private final LogHeadRoute logHead;
   private final DelegationRoutes delegations;
   private final TokenRoutes tokens;
   private final CaRoutes authority;
@@ -122,6 +123,7 @@ final class Routes {
     this.attachments = new AttachmentRoutes(CaService.get(system), setup, bodies);
     this.delegations = new DelegationRoutes(setup, asker, bodies, calls);
     this.inbox = new InboxRoutes(setup, asker, bodies, calls, authority, delegations, requests);
+    this.logHead = new LogHeadRoute(ring, asker, bodies);
     this.rehearsal = new RehearsalRoutes(asker, bodies, calls);
     this.tokens = new TokenRoutes(setup, asker, bodies);
     this.overview = new OverviewRoutes(setup, asker, delegations, authority);
@@ -314,6 +316,7 @@ final class Routes {
                 onGet(
                     () ->
                         ask(requester).thenApply(status -> ok(PolicyDetails.json(status, ring))))),
+        path("log-head", () -> logHead.of(request, requester)),
         path("rehearsal", () -> rehearsal.ofRequester(request, requester)),
         path("delegations", delegations::ofRequester),
         path("custody", () -> onGet(this::custody)),

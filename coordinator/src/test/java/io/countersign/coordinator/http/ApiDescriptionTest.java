@@ -24,6 +24,7 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.HeadStatement;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -135,6 +136,8 @@ class ApiDescriptionTest {
                 "/v1/rehearsal", new String(Json.write(question), StandardCharsets.UTF_8), ""));
     calls.put("rehearsals", () -> api.call(ADA, "/v1/inbox/rehearsal", ""));
     calls.put("answerRehearsal", () -> api.call(ADA, "/v1/inbox/rehearsal", answer));
+    String noHead = new String(Json.write(HeadStatement.NONE), StandardCharsets.UTF_8);
+    calls.put("reportLogHead", () -> api.send("/v1/log-head", noHead, ""));
     calls.put("locks", () -> api.send("/v1/locks", "", ""));
     calls.put("metrics", () -> api.send("/v1/metrics", "", ""));
     calls.put("health", () -> api.send("/v1/health", "", ""));

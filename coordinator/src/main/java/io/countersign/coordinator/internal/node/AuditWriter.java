@@ -33,8 +33,8 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
   static final Duration WITNESS_EVERY = Duration.ofMinutes(10);
 
   /**
-   * The same interval for devices and approvers' nodes. They check their logs against these
-   * entries, so a rollback is detected only up to the last one.
+   * The same interval for devices, approvers' nodes and services. They check their logs against
+   * these entries, so a rollback is detected only up to the last one.
    */
   static final Duration WITNESS_SIGNER_EVERY = Duration.ofSeconds(1);
 
@@ -155,7 +155,11 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
         setup
             .ring()
             .party(told.from())
-            .filter(party -> party.role() == Role.DEVICE || party.role() == Role.AGENTS)
+            .filter(
+                party ->
+                    party.role() == Role.DEVICE
+                        || party.role() == Role.AGENTS
+                        || party.role() == Role.SERVICE)
             .isPresent();
     Duration every = signer ? WITNESS_SIGNER_EVERY : WITNESS_EVERY;
     HeadWitness.Taken taken =

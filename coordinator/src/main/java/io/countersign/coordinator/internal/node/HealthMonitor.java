@@ -84,6 +84,11 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   /** A node reported its log head. */
   public record HeadReported(String from, HeadStatement head) implements Message {}
 
+  /** A service reported its log head, and waits for the highest that it reported before. */
+  public record ServiceHead(
+      String service, HeadStatement head, ActorRef<List<HeadStatement>> replyTo)
+      implements Message {}
+
   /** A device's message server forwards nothing, because its audit log cannot be written. */
   public record ServerHalted(String device, String reason) implements Message {}
 
@@ -185,6 +190,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
         .onMessage(LocksReported.class, this::onLocksReported)
         .onMessage(SourcesReported.class, this::onSourcesReported)
         .onMessage(HeadReported.class, this::onHeadReported)
+        .onMessage(ServiceHead.class, this::onServiceHead)
         .onMessage(ServerReported.class, this::onServerReported)
         .onMessage(ServerHalted.class, this::onServerHalted)
         .build();
@@ -272,6 +278,12 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     if (held != null) {
       take(held);
     }
+    return this;
+  }
+
+  private Behavior<Message> onServiceHead(ServiceHead message) {
+    message.replyTo().tell(heads.greatestOf(message.service()));
+    heads.reported(message.service(), message.head());
     return this;
   }
 

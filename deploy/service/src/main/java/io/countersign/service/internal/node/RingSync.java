@@ -90,6 +90,11 @@ final class RingSync {
     attempt("ask about its revocation", this::sealIfRevoked);
   }
 
+  /** Has the log's head witnessed. It may run beside a round. */
+  void report(LogWitness witness) {
+    attempt("have its log witnessed", witness::exchange);
+  }
+
   private void sealIfRevoked() throws InterruptedException {
     if (stages.view().state() != State.SEALED && revocation.isRevoked()) {
       stages.sealRevoked();

@@ -95,16 +95,17 @@ public final class ServiceNode implements AutoCloseable {
    */
   public void run(Front front) throws IOException {
     OwnEntry own = new OwnEntry(ring, config.node());
-    Controls controls = start(front);
+    Runnable watch = start(front);
     while (!Thread.currentThread().isInterrupted()
         && !ring.revokes(config.node())
         && own.change().isEmpty()) {
-      controls.watch();
+      watch.run();
       LockSupport.parkNanos(TICK.toNanos());
     }
   }
 
-  private Controls start(Front front) throws IOException {
+  /** Returns the check to repeat while the service runs. */
+  private Runnable start(Front front) throws IOException {
     String node = config.node();
     NodeLog log = StartedLog.open(config, keys, clock);
     Audit audit = own(Audit.start(log, config.log(), part.folder(), node, auditSettings, clock));
@@ -152,13 +153,19 @@ public final class ServiceNode implements AutoCloseable {
         new RingSync(
             keys, access, contact, revocation, policy, roots, storeOnly, stages, audit::write);
     ringSync.begin();
-    ScheduledExecutorService timer = Executors.newScheduledThreadPool(2, ServiceNode::daemon);
+    ScheduledExecutorService timer = Executors.newScheduledThreadPool(3, ServiceNode::daemon);
     opened.push(timer::shutdown);
     Future<?> unused = timer.scheduleWithFixedDelay(ringSync::run, 0, 1, TimeUnit.SECONDS);
     unused = timer.scheduleWithFixedDelay(ringSync::watchRevocation, 3, 3, TimeUnit.SECONDS);
 
+    LogWitness witness =
+        new LogWitness(ring.party(node).orElseThrow(), log, keys.identity(), access);
+    unused = timer.scheduleWithFixedDelay(() -> ringSync.report(witness), 0, 1, TimeUnit.SECONDS);
     opened.push(front.listen(controls, authenticator, audit));
-    return controls;
+    return () -> {
+      witness.requireWhole();
+      controls.watch();
+    };
   }
 
   private <T extends AutoCloseable> T own(T resource) {

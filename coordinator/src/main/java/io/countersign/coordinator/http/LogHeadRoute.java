@@ -1,0 +1,37 @@
+package io.countersign.coordinator.http;
+
+import akka.actor.typed.ActorRef;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.server.Route;
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.wire.HeadStatement;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** The route {@code /v1/log-head}, by which the ring witnesses a service's audit log. */
+record LogHeadRoute(Ring ring, Asker asker, BodyReader bodies) {
+  Route of(HttpRequest request, String caller) {
+    return Routes.onPost(
+        () -> bodies.read(request, HeadStatement.class).thenCompose(head -> report(caller, head)));
+  }
+
+  private CompletionStage<HttpResponse> report(String caller, HeadStatement head) {
+    if (!head.equals(HeadStatement.NONE)
+        && ring.party(caller)
+            .filter(party -> party.role() == Role.SERVICE)
+            .filter(head::saidBy)
+            .isEmpty()) {
+      throw Problem.badRequest(
+          "only a service reports a log head, signed with its own identity key");
+    }
+    return asker
+        .ask(
+            (ActorRef<List<HeadStatement>> to) ->
+                new CoordinatorCommand.ReportHead(caller, head, to))
+        .thenApply(heads -> Routes.ok(Map.of("heads", heads)));
+  }
+}
