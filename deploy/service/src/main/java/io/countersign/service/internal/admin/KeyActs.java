@@ -37,8 +37,9 @@ final class KeyActs {
   }
 
   Calls.Keys list() {
+    Policy policy = life.policy();
     return new Calls.Keys(
-        with(keys -> keys.search(any -> true)).stream().map(KeyActs::shown).toList());
+        with(keys -> keys.search(any -> true)).stream().map(key -> shown(policy, key)).toList());
   }
 
   Calls.Engines engines() {
@@ -47,7 +48,7 @@ final class KeyActs {
 
   Calls.Key rotate(String name, String by) {
     Label label = BaseKey.named(name).map(BaseKey::label).orElseGet(() -> label(name));
-    return shown(with(keys -> keys.rotate(label, by)));
+    return shown(life.policy(), with(keys -> keys.rotate(label, by)));
   }
 
   String importKey() {
@@ -55,7 +56,7 @@ final class KeyActs {
   }
 
   Calls.Key put(Calls.Import given, String by) {
-    return shown(with(keys -> keys.put(label(given.label()), given.jwe(), by)));
+    return shown(life.policy(), with(keys -> keys.put(label(given.label()), given.jwe(), by)));
   }
 
   /** The recipient and the end come from the ring's record, never from the caller. */
@@ -123,12 +124,13 @@ final class KeyActs {
     return life.withKeys(unsealed -> action.apply(unsealed.keys()));
   }
 
-  private static Calls.Key shown(KeyInfo key) {
+  private static Calls.Key shown(Policy policy, KeyInfo key) {
+    boolean retired = key.version() < policy.minVersion(key.label());
     return new Calls.Key(
         key.uid(),
         key.label(),
         key.version(),
-        key.state().name().toLowerCase(Locale.ROOT),
+        retired ? "retired" : key.state().name().toLowerCase(Locale.ROOT),
         key.mechanism(),
         key.created().truncatedTo(ChronoUnit.SECONDS).toString(),
         key.imported());

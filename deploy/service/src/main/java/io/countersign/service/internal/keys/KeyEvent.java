@@ -5,6 +5,7 @@ package io.countersign.service.internal.keys;
  * reported act may not happen.
  *
  * @param action {@code create}, {@code import}, {@code activate}, {@code rewrap} or {@code export}
- * @param by the caller or operator that caused it; empty for the service itself
+ * @param by the caller or operator that caused it, or {@code schedule}; empty for the service
+ *     itself
  */
 public record KeyEvent(String action, String label, String uid, String mechanism, String by) {}

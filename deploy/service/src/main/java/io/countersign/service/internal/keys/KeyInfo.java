@@ -22,7 +22,9 @@ public record KeyInfo(
   private static final Pattern UID =
       Pattern.compile("(" + Label.NAME + "):[1-9][0-9]{0,8}-[0-9a-f]{16}");
 
-  /** A version's place in the rollover. Versions in every state decrypt and verify. */
+  /**
+   * A version's place in the rollover. Versions in every state decrypt and verify, unless retired.
+   */
   public enum State {
     /** Stored and being handed to all servers. */
     NEW,

@@ -1,5 +1,6 @@
 package io.countersign.service.internal.keys;
 
+import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.storage.Storage;
 import java.security.interfaces.ECPublicKey;
 import java.time.Clock;
@@ -15,6 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,10 +24,13 @@ import org.slf4j.LoggerFactory;
 /**
  * The keys of one domain, from unsealing to sealing. Thread-safe. It makes no policy decision: the
  * caller passes only labels that the policy in force allows for the call. Methods may read the
- * store, and throw {@link KeyException} or {@link StorageException}.
+ * store, and throw {@link KeyException} or {@link StorageException}. The use of a retired version
+ * throws {@link ServiceException}.
  */
 public final class KeyServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KeyServer.class);
+  private static final String SCHEDULE = "schedule";
+  private static final String RETIRED = "key-retired";
 
   private final MasterKey root;
   private final Domain domain;
@@ -45,6 +50,7 @@ public final class KeyServer implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
           });
+  private volatile ToIntFunction<String> minVersions = label -> 1;
   private String lastProblem = "";
 
   private KeyServer(
@@ -114,11 +120,41 @@ public final class KeyServer implements AutoCloseable {
     }
   }
 
+  /**
+   * Sets the source of each data label's lowest usable version. It is asked at every use and
+   * nothing is stored, so neither a cache nor a restored store brings a retired version back.
+   */
+  public void retireBelow(ToIntFunction<String> minVersions) {
+    this.minVersions = minVersions;
+  }
+
+  private int minVersion(Label label) {
+    return label.isBase() ? 1 : minVersions.applyAsInt(label.name());
+  }
+
+  private void requireNotRetired(Label label, String uid) {
+    if (KeyInfo.numberOf(uid) < minVersion(label)) {
+      throw new ServiceException(
+          422,
+          RETIRED,
+          "the key %s is retired: to use it again, lower its label's min-version in the policy"
+              .formatted(uid));
+    }
+  }
+
   /** Returns the key for new data. It is created at the first use of a label or a mechanism. */
   public KeyHandle current(Label label, String caller) {
     requireOpen();
     History history = rollover.serving(label, caller);
-    return handle(label, history, history.serving(label).orElseThrow(), caller);
+    History.Version version = history.serving(label).orElseThrow();
+    if (version.number() < minVersion(label)) {
+      throw new ServiceException(
+          422,
+          RETIRED,
+          "the current key %s is retired: rotate its label, or lower min-version in the policy"
+              .formatted(version.uid()));
+    }
+    return handle(label, history, version, caller);
   }
 
   /** Returns the version with a UID, in any state. A UID of another label reads nothing. */
@@ -129,7 +165,9 @@ public final class KeyServer implements AutoCloseable {
     }
     History recent = histories.recent(label);
     History history = recent.withUid(uid).isPresent() ? recent : histories.read(label.name());
-    return history.withUid(uid).map(version -> handle(label, history, version, caller));
+    Optional<History.Version> found = history.withUid(uid);
+    found.ifPresent(version -> requireNotRetired(label, uid));
+    return found.map(version -> handle(label, history, version, caller));
   }
 
   /**
@@ -143,6 +181,7 @@ public final class KeyServer implements AutoCloseable {
         || !derivation.derives(label, uid)) {
       return Optional.empty();
     }
+    requireNotRetired(label, uid);
     History.Version version = rollover.recover(label, KeyInfo.numberOf(uid), caller);
     return Optional.of(handle(label, histories.recent(label), version, caller));
   }
@@ -163,12 +202,17 @@ public final class KeyServer implements AutoCloseable {
     return search(key -> BaseKey.named(key.label()).isEmpty() && !derivation.isDerived(key));
   }
 
-  /** Returns every version, newest first, and creates none. */
+  /** Returns every version that is not retired, newest first, and creates none. */
   public List<KeyHandle> all(Label label, String caller) {
     requireOpen();
     History recent = histories.recent(label);
     History history = recent.serving(label).isPresent() ? recent : histories.read(label.name());
-    return history.newestFirst().map(version -> handle(label, history, version, caller)).toList();
+    int least = minVersion(label);
+    return history
+        .newestFirst()
+        .filter(version -> version.number() >= least)
+        .map(version -> handle(label, history, version, caller))
+        .toList();
   }
 
   private KeyHandle handle(Label label, History history, History.Version version, String caller) {
@@ -197,6 +241,12 @@ public final class KeyServer implements AutoCloseable {
     KeyInfo info = activate(label, rollover.stage(label, by), by);
     BaseKey.named(label.name()).ifPresent(base -> rollover.rewrap(base, by));
     return info;
+  }
+
+  /** Rotates a data label if it has a current version of at least this age. */
+  public void rotateIfDue(Label label, Duration age) {
+    requireOpen();
+    rollover.stageIfDue(label, age, SCHEDULE).ifPresent(next -> activate(label, next, SCHEDULE));
   }
 
   private KeyInfo activate(Label label, History.Version version, String by) {
@@ -267,6 +317,7 @@ public final class KeyServer implements AutoCloseable {
                     KeyException.refused(
                         "label %s has no version %d: see 'service key list'"
                             .formatted(label.name(), grant.version())));
+    requireNotRetired(label, version.uid());
     try (Material key = rollover.unwrap(version)) {
       String jwe = Transfer.export(version, key, grant.recipient());
       rollover.report("export", label.name(), version, by);

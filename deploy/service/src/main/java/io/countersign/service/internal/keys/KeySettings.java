@@ -17,11 +17,16 @@ import java.util.stream.Stream;
  * @param cacheSize the most keys that the engines together keep loaded
  * @param refresh the interval of {@link KeyServer#refresh}; zero leaves it to the caller
  * @param builtIn false to use data keys only in the listed engines
+ * @param moveStore true to move the embedded store to the database before unsealing
  */
 public record KeySettings(
-    int cacheSize, Duration refresh, boolean builtIn, List<EngineSettings> engines) {
+    int cacheSize,
+    Duration refresh,
+    boolean builtIn,
+    List<EngineSettings> engines,
+    boolean moveStore) {
   public static final KeySettings DEFAULT =
-      new KeySettings(1000, Duration.ofSeconds(1), true, List.of());
+      new KeySettings(1000, Duration.ofSeconds(1), true, List.of(), false);
 
   /** Reads the block, which may be empty. The caller closes it. */
   public static KeySettings read(Section block, Problems problems) {
@@ -51,7 +56,8 @@ public record KeySettings(
       problems.add(
           "service.keys has no engine: list one in engines, or set built-in-engine = true");
     }
-    return new KeySettings(cacheSize, refresh, builtIn, List.copyOf(engines));
+    return new KeySettings(
+        cacheSize, refresh, builtIn, List.copyOf(engines), block.flag("move-store", false));
   }
 
   private static EngineSettings engine(String name, Section entry, Problems problems) {

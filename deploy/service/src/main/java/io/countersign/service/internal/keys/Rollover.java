@@ -4,6 +4,8 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -53,6 +55,22 @@ final class Rollover {
         .update(label.name(), history -> generated(history, label, by))
         .pending()
         .orElseThrow();
+  }
+
+  /**
+   * Stores a new version if the current one has reached an age. The age is judged on the row that
+   * the write replaces, so servers that race yield one version.
+   */
+  Optional<History.Version> stageIfDue(Label label, Duration age, String by) {
+    long latest = clock.instant().minus(age).getEpochSecond();
+    Predicate<History> due =
+        history ->
+            label.policySerial() >= history.policySerial()
+                && history.serving(label).filter(key -> key.created() <= latest).isPresent();
+    History stored =
+        histories.update(
+            label.name(), history -> due.test(history) ? generated(history, label, by) : history);
+    return due.test(stored) ? stored.pending() : Optional.empty();
   }
 
   /** Stores an imported key as the new version. */

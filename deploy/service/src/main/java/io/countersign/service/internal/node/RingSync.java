@@ -7,6 +7,7 @@ import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.RecordTaker;
 import io.countersign.service.internal.ops.KeyLabels;
+import io.countersign.service.internal.policy.Label;
 import io.countersign.service.internal.policy.Policy;
 import java.io.IOException;
 import java.util.Map;
@@ -93,6 +94,25 @@ final class RingSync {
   /** Has the log's head witnessed. It may run beside a round. */
   void report(LogWitness witness) {
     attempt("have its log witnessed", witness::exchange);
+  }
+
+  /** Follows the policy's schedules. It needs a thread of its own, since a rotation waits. */
+  void rotateDueKeys() {
+    attempt("rotate keys", () -> policy.find().ifPresent(this::rotateDueKeys));
+  }
+
+  private void rotateDueKeys(Policy inForce) {
+    for (Label label : inForce.labels().values()) {
+      if (!label.rotateAfter().isZero() && stages.view().state() == State.RUNNING) {
+        attempt(
+            "rotate " + label.name(),
+            () ->
+                stages
+                    .keys()
+                    .keys()
+                    .rotateIfDue(KeyLabels.of(inForce, label), label.rotateAfter()));
+      }
+    }
   }
 
   private void sealIfRevoked() throws InterruptedException {

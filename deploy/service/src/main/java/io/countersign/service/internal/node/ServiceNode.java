@@ -32,6 +32,7 @@ import io.countersign.service.internal.ops.Operations;
 import io.countersign.service.internal.ops.RingSignatures;
 import io.countersign.service.internal.storage.Storage;
 import io.countersign.service.internal.storage.StorageException;
+import io.countersign.service.internal.storage.StoreMove;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
@@ -57,6 +58,7 @@ import org.slf4j.LoggerFactory;
 public final class ServiceNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceNode.class);
   private static final Duration TICK = Duration.ofMillis(100);
+  private static final String STORE = "store";
 
   private final NodeConfig config;
   private final NodeConfig.ServicePart part;
@@ -127,6 +129,7 @@ public final class ServiceNode implements AutoCloseable {
         () -> stages.seal(ring.revokes(node) ? "the record revokes it" : "the node is ending"));
     Unsealer unsealer =
         new Unsealer(
+            () -> moveStoreIfAsked(storage, audit),
             roots,
             access,
             silence,
@@ -153,10 +156,11 @@ public final class ServiceNode implements AutoCloseable {
         new RingSync(
             keys, access, contact, revocation, policy, roots, storeOnly, stages, audit::write);
     ringSync.begin();
-    ScheduledExecutorService timer = Executors.newScheduledThreadPool(3, ServiceNode::daemon);
+    ScheduledExecutorService timer = Executors.newScheduledThreadPool(4, ServiceNode::daemon);
     opened.push(timer::shutdown);
     Future<?> unused = timer.scheduleWithFixedDelay(ringSync::run, 0, 1, TimeUnit.SECONDS);
     unused = timer.scheduleWithFixedDelay(ringSync::watchRevocation, 3, 3, TimeUnit.SECONDS);
+    unused = timer.scheduleWithFixedDelay(ringSync::rotateDueKeys, 1, 1, TimeUnit.MINUTES);
 
     LogWitness witness =
         new LogWitness(ring.party(node).orElseThrow(), log, keys.identity(), access);
@@ -193,10 +197,16 @@ public final class ServiceNode implements AutoCloseable {
     }
   }
 
+  private void moveStoreIfAsked(Storage storage, Audit audit) {
+    if (keySettings.moveStore()) {
+      StoreMove.run(part.folder().resolve(STORE), storage, audit::write);
+    }
+  }
+
   private Storage storage() {
     if (part.database().isEmpty()) {
       try {
-        return Storage.files(part.folder().resolve("store"));
+        return Storage.files(part.folder().resolve(STORE));
       } catch (StorageException e) {
         throw new NodeStopException(NodeExit.UNAVAILABLE, String.valueOf(e.getMessage()), e);
       }
@@ -274,6 +284,7 @@ public final class ServiceNode implements AutoCloseable {
               audit::keyEvent,
               clock);
       try {
+        server.retireBelow(label -> policy.require().minVersion(label));
         Operations operations =
             new Operations(server, new RingSignatures(access, server.rows("ops"), clock));
         Logon logon =

@@ -19,10 +19,12 @@ import java.util.function.Supplier;
 /**
  * Has the ring unwrap the root key, and opens the service's keys with it.
  *
+ * @param prepareStore runs before the store is read
  * @param silence gives the reason why the service must stay sealed for now, if any
  * @param opener must copy the root key
  */
 record Unsealer(
+    Runnable prepareStore,
     RootKeys roots,
     RingAccess access,
     Supplier<Optional<String>> silence,
@@ -35,6 +37,7 @@ record Unsealer(
   void run(Stages<Unsealed>.Attempt attempt) {
     try {
       access.refresh();
+      prepareStore.run();
       RootKeys.Claim claim = roots.claim();
       try (Unwrapping unwrapping =
           new Unwrapping(access, claim.secret(), SigningOptions.DEFAULT.validity())) {

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 final class Definitions {
   private static final Duration USUAL_CACHE = Duration.ofMinutes(5);
   private static final Duration LONGEST_CACHE = Duration.ofHours(24);
+  private static final Duration LONGEST_ROTATION = Duration.ofDays(3650);
   private static final String GROUP = "group:";
   private static final List<String> MODULES =
       List.of("local", "ldap", "radius", "cert", "ring", "oidc");
@@ -154,8 +155,41 @@ final class Definitions {
     Duration cache = block.duration("cache", USUAL_CACHE, LONGEST_CACHE);
     boolean exportable = block.flag("exportable", false);
     boolean importable = block.flag("importable", false);
+    int minVersion = minVersion(block);
+    Duration rotateAfter = rotateAfter(block, current, importable);
     block.close();
-    return current.map(one -> new Label(name, one, former, cache, exportable, importable));
+    return current.map(
+        one ->
+            new Label(name, one, former, cache, exportable, importable, minVersion, rotateAfter));
+  }
+
+  private static int minVersion(Block block) {
+    String text = block.text("min-version").orElse("1");
+    if (!text.matches("[1-9][0-9]{0,2}|1000")) {
+      block.problem("min-version", "min-version must be a whole number from 1 to 1000");
+      return 1;
+    }
+    return Integer.parseInt(text);
+  }
+
+  /** A schedule may only make keys that the ring can derive, since no backup follows it. */
+  private static Duration rotateAfter(
+      Block block, Optional<Mechanism> mechanism, boolean importable) {
+    String key = "rotate-after";
+    Duration age = block.duration(key, Duration.ZERO, LONGEST_ROTATION);
+    if (age.isZero()) {
+      return age;
+    }
+    if (age.toDays() < 1) {
+      block.problem(key, key + " must be at least 1 day, since a label has at most 1000 versions");
+    } else if (mechanism
+        .filter(one -> one == Mechanism.RS256 || one == Mechanism.PS256)
+        .isPresent()) {
+      block.problem(key, key + " would make RSA keys that no backup has: remove it, or use ES256");
+    } else if (importable) {
+      block.problem(key, key + " would replace an imported key: remove it, or importable");
+    }
+    return age;
   }
 
   static Optional<Mechanism> mechanism(Block block, String key, String word) {

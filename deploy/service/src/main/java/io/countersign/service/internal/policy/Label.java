@@ -12,6 +12,8 @@ import java.util.Set;
  * @param cache the time for which an unwrapped key may stay in memory; zero for one call
  * @param exportable true if the ring's administrators may order an export
  * @param importable true if a security officer may put in a key, which becomes current
+ * @param minVersion versions below it are retired: kept, but not used
+ * @param rotateAfter the age at which the current version is replaced; zero for never
  */
 public record Label(
     String name,
@@ -19,7 +21,9 @@ public record Label(
     Set<Mechanism> formerMechanisms,
     Duration cache,
     boolean exportable,
-    boolean importable) {
+    boolean importable,
+    int minVersion,
+    Duration rotateAfter) {
   public Label {
     formerMechanisms = Set.copyOf(formerMechanisms);
   }

@@ -56,6 +56,12 @@ public final class Policy {
     return labels;
   }
 
+  /** Returns the lowest version of a label that is not retired; 1 for an unknown label. */
+  public int minVersion(String label) {
+    Label found = labels.get(label);
+    return found == null ? 1 : found.minVersion();
+  }
+
   /** Returns all rules in the order of the file. */
   public List<Rule> rules() {
     return rules;

@@ -104,6 +104,23 @@ final class PostgresStorage implements Storage {
     return change("DELETE FROM countersign_service_v1" + ONE_VERSION, name, expected);
   }
 
+  /**
+   * Inserts all rows in one transaction, unless the domain has any. They keep their versions, on
+   * which the keys of sealed rows depend.
+   */
+  void fillIfEmpty(List<Row> rows) {
+    int unused =
+        run(
+            "INSERT INTO countersign_service_v1 (name, version, value, domain)"
+                + " SELECT given.*, ? FROM unnest(?::text[], ?::bigint[], ?::bytea[]) AS given"
+                + " WHERE NOT EXISTS (SELECT FROM countersign_service_v1 WHERE domain = ?)",
+            PreparedStatement::executeUpdate,
+            domain,
+            rows.stream().map(Row::name).toArray(String[]::new),
+            rows.stream().mapToLong(Row::version).toArray(),
+            rows.stream().map(row -> row.value().toByteArray()).toArray(byte[][]::new));
+  }
+
   private boolean change(String sql, Object... values) {
     return run(sql, statement -> statement.executeUpdate() == 1, values);
   }

@@ -36,7 +36,7 @@ class EnginesTest {
         TestKeys.root(),
         TestKeys.DOMAIN,
         storage,
-        new KeySettings(cacheSize, Duration.ZERO, false, List.of()),
+        new KeySettings(cacheSize, Duration.ZERO, false, List.of(), false),
         List.of(engines),
         engine -> enrolled.contains(engine.name()),
         event -> {},

@@ -3,9 +3,11 @@ package io.countersign.service.internal.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.testing.PostgresServer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.storage.Storage;
+import io.countersign.service.internal.storage.StoreMove;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -85,6 +87,59 @@ class StoresTest {
     } finally {
       threads.shutdownNow();
     }
+  }
+
+  @Test
+  void aMoveSurvivesCrashesKeepsEveryRowAndOverwritesNothing(@TempDir Path node) throws Exception {
+    Path folder = node.resolve("store");
+    List<Storage.Row> rows;
+    byte[] randomKey;
+    try (Storage files = Storage.files(folder);
+        KeyServer server = TestKeys.open(files)) {
+      server.rotate(LABEL, "officer");
+      server.rotate(BaseKey.TOKEN.label(), "officer");
+      randomKey = Probes.encoded(server.current(BaseKey.TOKEN.label(), ""));
+      files.put("a/%'\"ü,{}", 0, new byte[0]);
+      files.put("large", 0, new byte[Storage.MAX_VALUE]);
+      rows = files.list("");
+      assertThatThrownBy(() -> StoreMove.run(folder, files, entry -> {}))
+          .hasMessageContaining("needs a database");
+    }
+    try (PostgresServer postgres = PostgresServer.start()) {
+      String database = postgres.createDatabase();
+      try (Storage used = store(database, "used");
+          Storage target = store(database, "test")) {
+        used.put("theirs", 0, new byte[] {1});
+        assertThatThrownBy(() -> StoreMove.run(folder, used, entry -> {}))
+            .hasMessageContaining("other rows");
+        assertThat(used.list("")).hasSize(1);
+        for (String kind : List.of("store-moving", "store-moved")) {
+          assertThat(target.list("")).isEmpty();
+          assertThatThrownBy(() -> StoreMove.run(folder, target, crashAt(kind))).hasMessage(kind);
+        }
+
+        StoreMove.run(folder, target, entry -> {});
+        assertThat(target.list("")).isEqualTo(rows);
+        try (KeyServer server = TestKeys.open(target)) {
+          assertThat(Probes.encoded(server.current(BaseKey.TOKEN.label(), "")))
+              .isEqualTo(randomKey);
+          assertThat(server.rotate(LABEL, "officer").version()).isEqualTo(2);
+        }
+        StoreMove.run(folder, target, crashAt("store-moving"));
+      }
+    }
+    assertThat(folder).doesNotExist();
+    try (Storage kept = Storage.files(node.resolve("store.moved"))) {
+      assertThat(kept.list("")).isEqualTo(rows);
+    }
+  }
+
+  private static Consumer<LogEntry> crashAt(String kind) {
+    return entry -> {
+      if (entry.kind().equals(kind)) {
+        throw new IllegalStateException(kind);
+      }
+    };
   }
 
   private static Storage store(String database, String domain) {

@@ -10,7 +10,8 @@ import java.util.List;
 /** Key servers with a fixed root key, the built-in engine and no background thread. */
 public final class TestKeys {
   public static final Domain DOMAIN = new Domain("test", false);
-  public static final KeySettings SETTINGS = new KeySettings(100, Duration.ZERO, true, List.of());
+  public static final KeySettings SETTINGS =
+      new KeySettings(100, Duration.ZERO, true, List.of(), false);
 
   private TestKeys() {}
 
