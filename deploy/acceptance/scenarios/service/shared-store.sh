@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # Two services of a second domain share PostgreSQL: tokens, ciphertexts and rotations of one work at the other, and not across domains.
-# One is revoked, and the Java client fails over to the other.
+# One is revoked, and the Java client fails over to the other. Last, the first domain moves to the database, and retires a version.
 begin_as_demo
 mv local:demo other-domain
 must "$countersign" node add crypto-1 crypto-2 --local --role service --domain shared --key main \
@@ -44,3 +44,23 @@ must cmp certified invoice
 must cs member revoke crypto-2 --yes
 cp two.jwe "$work/shared.jwe"
 for node in crypto-1 crypto-2; do lose $node; done
+
+# The current key of 'invoices' is imported and the token's key is random, so only a copy of the store gives them.
+node=service
+encrypts other-domain embedded.jwe
+cat >>"$nodes/service/node.conf" <<END
+service.database { url = "$db_url", user = countersign, password-file = "$db_password" }
+service.keys.move-store = true
+END
+restart_nodes service
+eventually health '.state == "sealed"'
+operate unseal
+eventually health .ready
+absent "$nodes/service/service/store"
+for output in embedded.jwe "$work/first.jwe"; do opens other-domain "$output"; done
+
+next_policy -e '/^ *invoices *{/s/importable = true/&, min-version = 2/' </dev/null
+call other-domain decrypt billing archive invoice "$work/first.jwe" 422
+shows '.code == "key-retired"'
+answers 200 /v1/admin/keys --config "$work/operator.conf"
+shows '[.keys[] | select(.state == "retired") | .version] == [1]'

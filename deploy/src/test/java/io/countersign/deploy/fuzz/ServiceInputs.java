@@ -61,7 +61,7 @@ final class ServiceInputs {
     Path folder = ScratchFile.folder("service");
     ScratchFile.remove(folder);
     Storage storage = Storage.files(folder);
-    KeySettings settings = new KeySettings(100, Duration.ZERO, true, List.of());
+    KeySettings settings = new KeySettings(100, Duration.ZERO, true, List.of(), false);
     KeyServer keys =
         KeyServer.open(
             new byte[32],
