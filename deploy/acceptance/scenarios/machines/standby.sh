@@ -19,3 +19,28 @@ says 0 'restored amber' cs "${takeover[@]}"
 absent "$staged"
 kill_nodes cobalt
 signs
+start_nodes cobalt
+eventually is cobalt up
+
+# A hot standby follows a refresh with no new record of its own, keeps its last good file, and takes over by itself.
+says 1 'not a hot standby' cs backup restore standby/* "${cards[@]}" --when-down 1
+says 0 'amber is in' cs backup amber --standby "$work/people/spare.enrol" --hot --accept-enrolments -o hot --wait "$limit"
+says '[12]' 'hot standby of amber: .*is not running' cs doctor
+"$countersign" backup seal amber --follow -o hot >feed.log 2>&1 &
+feed=$!
+"$countersign" backup restore hot/amber.hot-standby "${cards[@]}" --when-down 3 --no-refresh --wait "$limit" >watch.log 2>&1 &
+watch=$!
+eventually grep -q 'is current' watch.log
+must cs key refresh main --wait "$limit"
+eventually grep -q "at record $(cs status --json | jq .record)$" watch.log
+soon 0 'on spare  current$' cs status
+kill $feed
+wait $feed || true
+echo damaged >hot/amber.hot-standby
+lose amber
+eventually grep -q 'taking over' watch.log
+wait $watch || fail "$(cat watch.log)"
+has watch.log 'was not taken' 'restored amber'
+must json 'all(.kind != "hot-standby")' cs backup list
+kill_nodes cobalt
+signs

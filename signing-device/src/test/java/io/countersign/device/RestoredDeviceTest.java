@@ -11,7 +11,9 @@ import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
@@ -103,5 +105,29 @@ class RestoredDeviceTest {
             plain.approvals());
 
     assertThatCode(() -> check(record)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aMachineSignsNothingOnceAHotStandbyHasTakenOverFromIt() {
+    String device = Bench.party(1).name();
+    TestPeople people = new TestPeople(Bench.TEST_RING);
+    Prepare document = TestAttempt.parallel(1, 1, 2, 4).prepare(1);
+    takeOver(CopyEntries.hot(ring, device, people.enrol("spare")), "second");
+    assertThatCode(() -> check(document)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> PrepareChecks.requireListed(ring, device, Optional.empty()))
+        .hasMessageContaining("has taken over");
+    assertThatCode(() -> PrepareChecks.requireListed(ring, "device-2", Optional.empty()))
+        .doesNotThrowAnyException();
+
+    takeOver(CopyEntries.hot(ring, device, people.enrol("other")), "third");
+
+    assertThatThrownBy(() -> check(document)).hasMessageContaining("has taken over");
+  }
+
+  private void takeOver(Custody.Copy hot, String id) {
+    sign(custody -> custody.with(hot));
+    sign(
+        custody ->
+            HotStandbys.withRestore(custody, new Custody.Restore(id, hot.party(), hot.id())));
   }
 }

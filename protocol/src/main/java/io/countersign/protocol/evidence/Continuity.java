@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.ContinuityKeys;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.Optional;
 /**
  * The {@link ContinuityKeys} in force. A device keeps its key through an epoch that it misses, and
  * loses it with its place among the key's holders. A restore from a backup of an earlier epoch
- * drops it too, because that backup lacks it.
+ * drops it too, because that backup lacks it. A hot standby takes over only with the present keys.
  */
 record Continuity(Map<Holding, Octets> keys) {
   static final Continuity NONE = new Continuity(Map.of());
@@ -54,6 +55,7 @@ record Continuity(Map<Holding, Octets> keys) {
         .skip(custody.restores().size())
         .filter(restore -> restore.party().equals(holding.device()))
         .flatMap(restore -> custody.copy(restore.copy()).stream())
+        .filter(copy -> !HotStandbys.isHot(copy))
         .allMatch(copy -> copy.keyIds().containsAll(was.record().families().values()));
   }
 }

@@ -6,6 +6,7 @@ import static io.countersign.protocol.evidence.RingSuccession.require;
 import io.countersign.protocol.evidence.Custody.Copy;
 import io.countersign.protocol.evidence.Custody.Custodian;
 import io.countersign.protocol.evidence.Custody.Restore;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -28,10 +29,14 @@ final class CopyRules {
         checkCopy(next, copy);
       }
     }
+    HotStandbyRules.checkApart(is);
     requireDistinct("the restoration", is.restores(), Restore::id);
     for (Restore restore : CustodyRules.appended("restoration", was.restores(), is.restores())) {
       requireId("restoration", restore.id());
       requireParty(next, restore.party());
+      require(
+          is.copy(restore.copy()).filter(HotStandbys::isHot).isEmpty(),
+          "a hot standby takes over once, so the record must drop its copy");
       require(
           was.copy(restore.copy()).filter(copy -> copy.party().equals(restore.party())).isPresent(),
           "the record lists no copy '%s' of %s"
@@ -42,7 +47,7 @@ final class CopyRules {
   private static void checkCopy(RingView ring, Copy copy) {
     requireParty(ring, copy.party());
     require(
-        List.of(Copy.BACKUP, Copy.STANDBY).contains(copy.kind()),
+        List.of(Copy.BACKUP, Copy.STANDBY, Copy.HOT_STANDBY).contains(copy.kind()),
         "a copy is a backup or a standby, got '" + Name.printable(copy.kind()) + "'");
     int count = copy.custodians().size();
     require(
@@ -57,6 +62,11 @@ final class CopyRules {
     require(
         copy.custodians().stream().map(one -> agreement(ring, one)).distinct().count() == count,
         "two custodians of the copy " + copy.id() + " have the same card");
+    if (HotStandbys.isHot(copy)) {
+      HotStandbyRules.checkNew(ring, copy);
+      return;
+    }
+    require(copy.enrolment().isEmpty(), "only a hot standby has an enrolment");
     require(
         copy.keyIds().stream()
             .sorted()

@@ -2,6 +2,8 @@ package io.countersign.protocol.evidence;
 
 import static io.countersign.protocol.evidence.AccessPolicy.put;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -98,10 +100,11 @@ public record Custody(
   /**
    * A copy of one party's content, encrypted to custodians.
    *
-   * @param kind {@link #BACKUP} or {@link #STANDBY}
+   * @param kind {@link #BACKUP}, {@link #STANDBY} or {@link #HOT_STANDBY}
    * @param need the number of custodians who open it
    * @param keyIds the sharings that the party held then, as {@link KeyEpochs#keyIds}
    * @param locks the locks of those shares, which the copy keeps when cards change
+   * @param enrolment the {@link Enrolment} of a hot standby's card, as a compact JWS; else empty
    */
   public record Copy(
       String id,
@@ -110,14 +113,30 @@ public record Custody(
       int need,
       List<Custodian> custodians,
       List<String> keyIds,
-      List<Lock> locks) {
+      List<Lock> locks,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String enrolment) {
     public static final String BACKUP = "backup";
     public static final String STANDBY = "standby";
+
+    /** A standby that gets a device's present and future shares, so it names no sharing or lock. */
+    public static final String HOT_STANDBY = "hot-standby";
 
     public Copy {
       custodians = List.copyOf(custodians);
       keyIds = List.copyOf(keyIds);
       locks = List.copyOf(locks);
+    }
+
+    /** Creates a backup or a cold standby. */
+    public Copy(
+        String id,
+        String party,
+        String kind,
+        int need,
+        List<Custodian> custodians,
+        List<String> keyIds,
+        List<Lock> locks) {
+      this(id, party, kind, need, custodians, keyIds, locks, "");
     }
 
     /** Creates a copy that holds no locked share. */
@@ -129,6 +148,11 @@ public record Custody(
         List<Custodian> custodians,
         List<String> keyIds) {
       this(id, party, kind, need, custodians, keyIds, List.of());
+    }
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static Copy of(CopyForm form) {
+      return form.copy();
     }
   }
 

@@ -123,6 +123,7 @@ final class ProposalRules {
       return;
     }
     ManufacturerChain chains = chains(next, AccessPolicy.Manufacturer::devices);
+    HotStandbyRules.checkModels(before, next, chains);
     List<Custody.Origin> origins = next.policy.custody().origins();
     for (Ring.Party device : next.parties.values()) {
       String name = device.name();
@@ -135,6 +136,7 @@ final class ProposalRules {
               .flatMap(origin -> origin.chain().stream())
               .toList();
       Octets unit = chains.verify(name, Octets.of(device.identity().spki()), chain).keyHash();
+      HotStandbyRules.requireFreeUnit(next, name, unit, "");
       for (Custody.Origin other : origins) {
         if (!other.device().equals(name)
             && !next.revokes(other.device())

@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.ChangedApprovers;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.Versions;
 import java.util.List;
@@ -97,6 +98,7 @@ final class RingSuccession {
     if (LimitTerms.namesPrincipals(content.policy())
         || !MembershipRules.gainingServer(before.record, content.record()).isEmpty()
         || OidcRules.areUsed(content.policy())
+        || !HotStandbys.all(content.policy().custody()).isEmpty()
         || ModelRules.needVersion4(before.policy, content.policy())) {
       return Math.max(before.formatVersion, Versions.PROOFS);
     }

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.AccessPolicy.Model;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.form.CardSignature;
+import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -250,5 +251,34 @@ class CardModelsTest extends PeopleRingFixture {
           .hasMessageContaining("does not verify");
     }
     assertThat(CardSignature.TYPES).contains(DelegationCertificate.TYPE);
+  }
+
+  @Test
+  void aHotStandbyIsAUnitOfItsOwnOfAnApprovedDeviceModel() throws Exception {
+    String root = ring.policy().manufacturers().get(0).certificate();
+    take(
+        policy(
+            p ->
+                p.withManufacturers(
+                    List.of(
+                        new Manufacturer(
+                            "acme", root, List.of(), List.of(new Model("Key 5", "")))))));
+    KeyPair unit = pair();
+
+    refused("its model is", hotStandby("spare", "device-1", unit, "CN=Key 4"));
+    take(hotStandby("spare", "device-1", unit, KEY5));
+    refused("same unit", hotStandby("other", "device-2", unit, KEY5));
+    refused("same unit", addDevice("garnet", "127.0.0.1:9999", unit));
+  }
+
+  private RingChange hotStandby(String name, String device, KeyPair unit, String model)
+      throws IOException, OperatorCreationException {
+    people.enrol(name);
+    List<String> chain =
+        List.of(
+            certificate("CN=slot", people.card(name).getPublic(), model, unit),
+            certificate(model, unit.getPublic(), ACME, acme));
+    Custody.Copy copy = CopyEntries.hot(ring, device, enrolAgain(name, name, freshKey(), chain));
+    return change().custody(custody -> custody.with(copy));
   }
 }

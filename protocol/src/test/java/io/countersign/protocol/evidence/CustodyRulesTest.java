@@ -8,7 +8,10 @@ import io.countersign.protocol.evidence.Custody.Copy;
 import io.countersign.protocol.evidence.Custody.Custodian;
 import io.countersign.protocol.evidence.Custody.Restore;
 import io.countersign.protocol.evidence.Custody.Storage;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.evidence.internal.ManufacturerChain;
+import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Collections;
 import java.util.List;
@@ -114,6 +117,30 @@ class CustodyRulesTest extends PeopleRingFixture {
 
     take(standby("s3", "device-3", "third", freshKey()));
     assertThat(ring.policy().custody().copies()).hasSize(3);
+  }
+
+  @Test
+  void aHotStandbyServesOneDeviceAndTakesOverOnce() {
+    String spare = people.enrol("spare");
+    Custody.Copy hot = CopyEntries.hot(ring, "device-1", spare);
+    refused("only a device", hot(TestRing.COORDINATOR, spare));
+    take(hot("device-1", spare));
+    assertThat(ring.formatVersion()).isEqualTo(4);
+
+    refused("would serve both", hot("device-2", spare));
+    refused(
+        "would serve both", standby("s", "device-2", "alias", hot.custodians().get(0).agreement()));
+    refused("has a hot standby already", hot("device-1", people.enrol("other")));
+    Custody.Restore first = new Custody.Restore("r1", "device-1", hot.id());
+    refused("takes over once", change().custody(c -> c.with(first)));
+    take(change().custody(c -> HotStandbys.withRestore(c, first)));
+    refused(
+        "lists no copy",
+        change().custody(c -> c.with(new Custody.Restore("r2", "device-1", hot.id()))));
+  }
+
+  private RingChange hot(String device, String enrolment) {
+    return change().custody(c -> c.with(CopyEntries.hot(ring, device, enrolment)));
   }
 
   private RingChange standby(String id, String device, String name, String card) {

@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.KeyShare;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Reshares the keys of a {@link TestRing} in memory, with the real arithmetic and no actors. */
 public final class TestResharing {
@@ -141,6 +143,34 @@ public final class TestResharing {
   public String commit(Ring ring, String key, String... absent) {
     Instant now = Instant.now();
     ReshareOrder order = ReshareOrder.pending(ring, key, now).orElseThrow();
-    return take(ring, draft(ring, List.of(run(order, absent)), List.of(), now));
+    AutomaticRecord.Commit made = run(order, absent);
+    return take(
+        ring,
+        draft(
+            ring,
+            List.of(ContinuityKeys.areUsed(ring) ? withFirstContinuityKeys(made) : made),
+            List.of(),
+            now));
+  }
+
+  private AutomaticRecord.Commit withFirstContinuityKeys(AutomaticRecord.Commit made) {
+    ReshareOrder order = made.order();
+    Map<String, Octets> keys = new HashMap<>();
+    made.acknowledgements()
+        .keySet()
+        .forEach(name -> keys.put(name, Octets.of(AgreementKey.fresh().spki())));
+    Octets list =
+        ContinuityKeys.list(
+            order.devices().stream()
+                .map(one -> Optional.ofNullable(keys.get(one.name())))
+                .toList());
+    keys.replaceAll(
+        (name, key) ->
+            ContinuityKeys.naming(
+                order.acknowledgement(order.keyRecord(made.shared()), name),
+                key,
+                list,
+                signed -> Octets.of(identity(name).sign(signed.toByteArray()))));
+    return new AutomaticRecord.Commit(order, made.shared(), keys);
   }
 }

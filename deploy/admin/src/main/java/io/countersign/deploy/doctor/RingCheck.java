@@ -43,6 +43,7 @@ public final class RingCheck {
       parts.add(NodeCheck.of(ring.node(node), clock));
     }
     parts.add(supervisor());
+    parts.addAll(CustodyCheck.hotStandbys(ring));
     if (ring.hasRequester()) {
       parts.add(ServiceCheck.of(ring, clock));
     }

@@ -1,8 +1,10 @@
 package io.countersign.protocol.internal.backup;
 
 import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.thresholdrsa.Enc;
 import java.security.cert.X509Certificate;
@@ -34,6 +36,42 @@ public final class CopyEntries {
         custodians,
         content.keyIds(),
         locks);
+  }
+
+  /** Drafts a hot standby, or returns the listed one of that enrolment. */
+  public static Custody.Copy hot(Ring ring, String device, String enrolment) {
+    Enrolment card = Enrolment.verified(enrolment);
+    Enc all =
+        new Enc()
+            .text("countersign/hot-standby")
+            .text(device)
+            .text(enrolment)
+            .number(HotStandbys.restores(ring, device).size());
+    Custody.Copy drafted =
+        new Custody.Copy(
+            HotStandbys.ID_PREFIX + all.sha256().hex().substring(0, ID_DIGITS),
+            device,
+            Custody.Copy.HOT_STANDBY,
+            1,
+            List.of(new Custody.Custodian(card.name(), card.agreementKey())),
+            List.of(),
+            List.of(),
+            enrolment);
+    return HotStandbys.of(ring, device)
+        .filter(one -> one.enrolment().equals(enrolment))
+        .orElse(drafted);
+  }
+
+  /** Returns what a file of a copy holds if it is sealed at this record, as a cold copy's entry. */
+  public static Custody.Copy sealedAt(Ring ring, Custody.Copy copy) {
+    return HotStandbys.isHot(copy)
+        ? draft(
+            ring,
+            ring.party(copy.party()).orElseThrow(),
+            Custody.Copy.STANDBY,
+            1,
+            copy.custodians())
+        : copy;
   }
 
   public static Custody.Lock lock(String key, Keepers keepers) {

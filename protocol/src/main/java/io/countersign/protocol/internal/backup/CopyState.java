@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.internal.unlock.Keepers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,6 +48,11 @@ public record CopyState(
   /** Returns true if a new copy would be no better. */
   public boolean whole() {
     return current() && formerCards.isEmpty();
+  }
+
+  /** Returns this copy in a state that the record cannot tell. */
+  public CopyState with(String found, String why) {
+    return new CopyState(id, party, kind, need, custodians, found, why, formerCards);
   }
 
   /** Returns the state with its reason. */
@@ -96,6 +102,8 @@ public record CopyState(
     if (party.revoked()) {
       state = REVOKED;
       reason = party.name() + " is revoked";
+    } else if (HotStandbys.isHot(copy)) {
+      reason = "only 'countersign doctor' on its machine can confirm that";
     } else if (Stream.concat(Stream.of(party.tls()), party.formerTls().stream())
         .noneMatch(tls -> CopyEntries.id(copy, party, tls).equals(copy.id()))) {
       state = STALE;
@@ -145,7 +153,10 @@ public record CopyState(
   /** Returns the party's keys of which a copy has the present shares, in a form that opens. */
   public static List<Ring.KeySet> usableKeys(Ring ring, Custody.Copy copy) {
     return ring.keysOf(copy.party()).stream()
-        .filter(key -> copy.keyIds().containsAll(key.record().families().values()))
+        .filter(
+            key ->
+                HotStandbys.isHot(copy)
+                    || copy.keyIds().containsAll(key.record().families().values()))
         .filter(key -> lockedOut(ring, copy, key.name()).isEmpty())
         .toList();
   }

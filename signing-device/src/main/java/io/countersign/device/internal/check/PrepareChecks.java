@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.RequestKind;
@@ -219,6 +220,7 @@ public final class PrepareChecks {
    * forgotten its partial signatures, so a coordinator alone could make it sign a second record.
    */
   private void checkRestore(SigningRequest request) {
+    requireNotSuperseded(ring, self.name(), holdings.restoreId());
     if (RequestKind.of(request) != RequestKind.ADMIN || AutomaticRecord.isDeclared(ring, request)) {
       requireListed(ring, self.name(), holdings.restoreId());
     }
@@ -230,6 +232,7 @@ public final class PrepareChecks {
    * @throws RefusalException {@code share:restored}
    */
   public static void requireListed(Ring ring, String device, Optional<String> restoreId) {
+    requireNotSuperseded(ring, device, restoreId);
     if (restoreId.isPresent()
         && ring.policy().custody().restores().stream()
             .noneMatch(one -> one.id().equals(restoreId.get()) && one.party().equals(device))) {
@@ -237,6 +240,16 @@ public final class PrepareChecks {
           Code.NOT_READY,
           "share:restored",
           "%s was restored from a backup, and no record says so yet: run 'countersign backup restore confirm'"
+              .formatted(device));
+    }
+  }
+
+  private static void requireNotSuperseded(Ring ring, String device, Optional<String> restoreId) {
+    if (HotStandbys.isSuperseded(ring, device, restoreId)) {
+      throw new RefusalException(
+          Code.NOT_READY,
+          "share:restored",
+          "a hot standby has taken over from this machine of %s: stop it, and destroy its directory"
               .formatted(device));
     }
   }

@@ -28,9 +28,14 @@ import java.util.stream.Stream;
  * @param custodians people of the ring, or paths of enrolment files
  * @param need how many custodians can open a copy; empty for a majority
  * @param standby the enrolment file of a standby machine's card
+ * @param hot true if that standby is to follow its device
  */
 public record BackupPlan(
-    List<String> names, List<String> custodians, Optional<Integer> need, Optional<Path> standby) {
+    List<String> names,
+    List<String> custodians,
+    Optional<Integer> need,
+    Optional<Path> standby,
+    boolean hot) {
   /** The check that an enrolment file, whose card the record does not know, is from its maker. */
   @FunctionalInterface
   public interface WordsCheck {
@@ -41,7 +46,15 @@ public record BackupPlan(
     void require(String maker, String words) throws IOException;
   }
 
+  public BackupPlan(
+      List<String> names, List<String> custodians, Optional<Integer> need, Optional<Path> standby) {
+    this(names, custodians, need, standby, /* hot= */ false);
+  }
+
   public BackupPlan {
+    if (hot && (standby.isEmpty() || names.size() != 1)) {
+      throw mistake("--hot goes with one device and --standby");
+    }
     if (standby.isPresent() && (names.isEmpty() || !custodians.isEmpty())) {
       throw mistake(
           "--standby goes with neither --all nor --custodians: name the party that it stands by for");
@@ -60,6 +73,14 @@ public record BackupPlan(
                 .toList()
             : names.stream().distinct().map(name -> Parties.require(ring, name)).toList();
 
+    if (hot) {
+      EnrolmentFile file = EnrolmentFile.read(standby.orElseThrow());
+      Custody.Copy copy = CopyEntries.hot(ring, parties.get(0).name(), file.jws());
+      if (!ring.policy().custody().copies().contains(copy)) {
+        words.require(file.name(), file.words());
+      }
+      return List.of(copy);
+    }
     if (standby.isPresent()) {
       List<Custody.Custodian> one = List.of(enrolled(ring, standby.get(), words));
       return parties.stream()
@@ -93,6 +114,7 @@ public record BackupPlan(
   private static Stream<Custody.Copy> renewed(Ring ring, Ring.Party party) {
     Map<String, Custody.Copy> last = new LinkedHashMap<>();
     ring.policy().custody().copiesOf(party.name()).forEach(copy -> last.put(copy.kind(), copy));
+    last.remove(Custody.Copy.HOT_STANDBY);
     if (last.isEmpty()) {
       throw mistake(party.name() + " has no copy to renew: give --custodians or --standby");
     }

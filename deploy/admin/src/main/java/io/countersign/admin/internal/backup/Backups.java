@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -73,6 +74,11 @@ public final class Backups {
       throws IOException, InterruptedException {
     for (Custody.Copy copy : copies) {
       Ring.Party party = updater.ring().party(copy.party()).orElseThrow();
+      if (HotStandbys.isHot(copy)) {
+        updater.progress(
+            "keep 'countersign backup seal %s --follow' running on the device's machine, and 'countersign backup restore --when-down' on the standby"
+                .formatted(party.name()));
+      }
       if (Parties.isHere(updater.folder(), party)) {
         sealer.bringRecords(party, updater.session().keys().records(), updater.ring().sequence());
         sealed.add(sealer.seal(party, copy.id()));
@@ -84,17 +90,25 @@ public final class Backups {
       }
     }
     sealer.reportFingerprint(sealed);
-    Copies.nextRefresh(updater.ring(), copies.stream().map(Custody.Copy::party).toList())
+    Copies.nextRefresh(
+            updater.ring(),
+            copies.stream()
+                .filter(copy -> !HotStandbys.isHot(copy))
+                .map(Custody.Copy::party)
+                .toList())
         .ifPresent(updater::progress);
     updater.report("sealed", sealed);
     updater.report("elsewhere", elsewhere);
   }
 
-  /** Returns the record's copies, with what this machine knows of its services' stores. */
+  /**
+   * Returns the record's copies, with what this machine knows of its services' stores and hot
+   * standbys.
+   */
   public static List<CopyState> list(RingFolder folder, Ring ring) throws IOException {
     List<CopyState> views = new ArrayList<>();
     for (CopyState copy : CopyState.all(ring)) {
-      views.add(ServiceStore.judge(folder, copy));
+      views.add(StandbyReport.judge(folder, ServiceStore.judge(folder, copy)));
     }
     return views;
   }

@@ -3,8 +3,11 @@ package io.countersign.admin.internal.backup;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +22,7 @@ public final class Copies {
   /** Returns the line of {@code backup list}. */
   public static String line(CopyState copy) {
     String holders =
-        copy.kind().equals(Custody.Copy.STANDBY)
+        !copy.kind().equals(Custody.Copy.BACKUP)
             ? "on " + copy.custodians().get(0)
             : copy.need() + " of " + String.join(", ", copy.custodians());
     return "%-10s %-7s %s  %s  %s"
@@ -28,12 +31,19 @@ public final class Copies {
 
   /** Returns the lines for {@code status}: all copies, except stale ones that have a successor. */
   public static List<String> statusLines(Ring ring) {
+    return statusLines(ring, CopyState.all(ring));
+  }
+
+  /** As {@link #statusLines(Ring)}, with what this machine knows of hot standbys. */
+  public static List<String> statusLines(Ring ring, List<CopyState> copies) {
     List<CopyState> best = CopyState.best(ring);
     List<String> lines = new ArrayList<>();
-    for (CopyState copy : CopyState.all(ring)) {
+    for (CopyState copy : copies) {
       if (best.contains(copy) && !copy.whole()) {
         lines.add("  %s; run 'countersign backup %s'".formatted(line(copy), copy.party()));
-      } else if (copy.current() || copy.state().equals(CopyState.REVOKED)) {
+      } else if (copy.current()
+          || copy.kind().equals(Custody.Copy.HOT_STANDBY)
+          || copy.state().equals(CopyState.REVOKED)) {
         lines.add("  " + line(copy));
       }
     }
@@ -56,7 +66,8 @@ public final class Copies {
   }
 
   /**
-   * Returns the record's entry for a verified backup.
+   * Returns the record's entry for a verified backup. For a hot standby, it is that of a cold one
+   * with the file's shares.
    *
    * @param partial true to accept one that has the present shares of only some keys
    * @throws AdminException if it must not be restored
@@ -78,6 +89,36 @@ public final class Copies {
                         file,
                         "is not a copy that record %d lists: use a backup of 'countersign backup list'"
                             .formatted(ring.sequence())));
+    return requireCurrent(
+        ring, file, HotStandbys.isHot(copy) ? held(ring, file, copy) : copy, partial);
+  }
+
+  private static Custody.Copy held(Ring ring, BackupFile file, Custody.Copy copy) {
+    Ring then = KnownRing.sealedAt(file);
+    String device = copy.party();
+    if (!then.policy().custody().copies().contains(copy)
+        || !HotStandbys.restores(then, device).equals(HotStandbys.restores(ring, device))) {
+      throw refused(
+          file,
+          "is from a former machine of %s: run 'countersign backup seal %s --follow' on its present one"
+              .formatted(device, device));
+    }
+    for (Ring.KeySet key : ring.keysOf(device)) {
+      // Without the continuity key, the standby could never get this key's share.
+      if (!ring.revokes(device)
+          && !KeyEpochs.continuityKey(ring, key.name(), device)
+              .equals(KeyEpochs.continuityKey(then, key.name(), device))) {
+        throw refused(
+            file,
+            "is stale, because %s got a new share of key %s since: use a newer file, or replace the device"
+                .formatted(device, key.name()));
+      }
+    }
+    return CopyEntries.sealedAt(then, copy);
+  }
+
+  private static Custody.Copy requireCurrent(
+      Ring ring, BackupFile file, Custody.Copy copy, boolean partial) {
     CopyState view = CopyState.of(ring, copy);
     if (view.state().equals(CopyState.REVOKED)) {
       throw refused(

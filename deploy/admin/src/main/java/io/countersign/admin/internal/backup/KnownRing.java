@@ -77,6 +77,11 @@ final class KnownRing {
     return known;
   }
 
+  /** Returns the ring as it was when a backup was sealed. */
+  static Ring sealedAt(BackupFile file) {
+    return ofBackups(List.of(file)).ring;
+  }
+
   private static KnownRing ofBackups(List<BackupFile> files) {
     KnownRing known = null;
     for (BackupFile file : files) {
@@ -101,6 +106,15 @@ final class KnownRing {
     if (known.isPresent()) {
       askCoordinator(folder);
       known.get().addStored(folder, listener);
+    }
+    return known.map(KnownRing::ring);
+  }
+
+  /** Returns the ring by this machine's records, without asking a coordinator. */
+  static Optional<Ring> offline(RingFolder folder) throws IOException {
+    Optional<KnownRing> known = firstRecord(folder).map(KnownRing::new);
+    if (known.isPresent()) {
+      known.get().addStored(folder, Listener.SILENT);
     }
     return known.map(KnownRing::ring);
   }

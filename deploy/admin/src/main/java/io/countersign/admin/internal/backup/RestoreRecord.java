@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.evidence.internal.RecordName;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.io.IOException;
@@ -62,7 +63,8 @@ public final class RestoreRecord {
                     ticket ->
                         listed.custody(
                             custody ->
-                                custody.with(
+                                HotStandbys.withRestore(
+                                    custody,
                                     new Custody.Restore(
                                         ticket.id(), ticket.party(), ticket.copy()))));
                 refreshed.forEach(listed::refresh);

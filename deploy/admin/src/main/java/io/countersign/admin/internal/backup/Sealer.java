@@ -17,6 +17,8 @@ import io.countersign.deploy.node.LogOwners;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.HotStandbys;
+import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.log.LogArchive;
 import io.countersign.protocol.log.LogOwner;
@@ -100,7 +102,7 @@ public final class Sealer {
   /**
    * Returns the ring as a node knows it, or else as the requester does after asking for records.
    */
-  private Ring ring(String name) throws InterruptedException {
+  Ring ring(String name) throws InterruptedException {
     if (folder.nodeNames().contains(name)) {
       try (NodeKeys keys =
           NodeKeys.open(NodeConfigReader.read(folder.node(name).config()), clock)) {
@@ -164,6 +166,14 @@ public final class Sealer {
     try (NodeKeys keys = NodeKeys.open(sources, clock)) {
       Ring ring = keys.ring();
       Custody.Copy copy = copy(ring, party.name(), id);
+      boolean hot = HotStandbys.isHot(copy);
+      if (HotStandbys.isSuperseded(
+          ring, party.name(), Ticket.in(Parties.place(folder, party)).map(Ticket::id))) {
+        throw new AdminException(
+            Reason.REFUSED,
+            "a hot standby has taken over from this machine of %s: run this there"
+                .formatted(party.name()));
+      }
       PartyContent content = content(party, keys);
       Optional<ServiceStore> store = ServiceStore.of(folder, party.name());
       ShareCheck shares = new ShareCheck();
@@ -183,7 +193,8 @@ public final class Sealer {
       while (records.size() <= ring.sequence()) {
         records.add(keys.records().text(records.size()).orElseThrow());
       }
-      Path file = output.resolve(party.name() + "-" + TIME.format(now) + "." + copy.kind());
+      Path file =
+          output.resolve(party.name() + (hot ? "" : "-" + TIME.format(now)) + "." + copy.kind());
       BackupFile written;
       try (StagedFile staged = StagedFile.beside(file)) {
         try (OutputStream out = Files.newOutputStream(staged.path())) {
@@ -199,10 +210,15 @@ public final class Sealer {
           return Optional.empty();
         }
         shares.require(party.name(), ring.keysOf(party.name()));
-        shares.requireLocks(copy, ring.keysOf(party.name()));
+        shares.requireLocks(CopyEntries.sealedAt(ring, copy), ring.keysOf(party.name()));
         written = BackupFile.read(staged.path());
         written.verify(ring);
-        staged.create();
+        if (hot) {
+          staged.replace();
+          StandbyReport.feed(folder, copy.id()).expect();
+        } else {
+          staged.create();
+        }
       }
       store.ifPresent(one -> one.savedIn(copy.id(), listener));
       listener.progress(
@@ -254,7 +270,7 @@ public final class Sealer {
     Custody.Copy copy =
         ring.policy().custody().copiesOf(party).stream()
             .filter(one -> id.isEmpty() || one.id().equals(id))
-            .reduce((earlier, later) -> later)
+            .reduce((earlier, later) -> HotStandbys.isHot(later) ? earlier : later)
             .orElseThrow(
                 () ->
                     new AdminException(

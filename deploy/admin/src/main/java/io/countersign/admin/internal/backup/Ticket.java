@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 public record Ticket(String party, String copy, String id) {
   public static final String FILE = "restored";
   private static final Pattern FORM =
-      Pattern.compile("([a-z0-9-]{1,32}):([0-9a-f]{16}):([0-9a-f]{16})");
+      Pattern.compile("([a-z0-9-]{1,32}):((?:hot-)?[0-9a-f]{16}):([0-9a-f]{16})");
   private static final int ID_BYTES = 8;
   private static final int MAX_BYTES = 256;
 

@@ -49,13 +49,15 @@ public record VerifiedBackup(
         file.open(one.getValue().key(), content -> Archive.read(content, check));
         shares = check.require(copy.party(), CopyState.usableKeys(ring, copy));
       }
+      CopyState held = CopyState.of(ring, copy);
+      Custody.Copy listed = ring.policy().custody().copy(file.header().copy()).orElseThrow();
       results.add(
           new VerifiedBackup(
               file.path().toString(),
               file.fingerprint(),
               file.header().time().toString(),
               ring.sequence(),
-              CopyState.of(ring, copy),
+              CopyState.of(ring, listed).with(held.state(), held.reason()),
               !cards.isEmpty(),
               shares));
     }

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.ring;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.backup.StandbyReport;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.software.RunningBuilds;
@@ -37,6 +38,7 @@ public record RingStatus(
     LocksView locks,
     List<CustodyView.Order> orders,
     List<DelegationView> delegations,
+    List<CopyState> copies,
     RunningBuilds running,
     Optional<String> missingRecords) {
   public static RingStatus read(Session session, RingFolder folder, Listener listener)
@@ -64,7 +66,16 @@ public record RingStatus(
             folder,
             name -> name.equals(status.coordinator()) || !software.builds().isEmpty());
     return new RingStatus(
-        session.ring(), status, locks, orders, delegations, running, missingRecords);
+        session.ring(),
+        status,
+        locks,
+        orders,
+        delegations,
+        CopyState.all(session.ring()).stream()
+            .map(copy -> StandbyReport.judge(folder, copy))
+            .toList(),
+        running,
+        missingRecords);
   }
 
   public ObjectNode json() {
@@ -72,7 +83,7 @@ public record RingStatus(
     return PolicyDetails.exist(ring)
         ? tree.putPOJO("locks", locks.shares())
             .putPOJO("delegations", delegations)
-            .putPOJO("copies", CopyState.all(ring))
+            .putPOJO("copies", copies)
         : tree;
   }
 

@@ -124,6 +124,37 @@ class BackupTest {
     assertThat(Copies.nextRefresh(ring, List.of(TestRing.COORDINATOR))).isEmpty();
   }
 
+  @Test
+  void aHotStandbyOutlastsARefreshButItsFileDoesNot() throws IOException {
+    TestPeople people = new TestPeople(MADE);
+    Custody.Copy hot = CopyEntries.hot(ring, DEVICE, people.enrol("spare"));
+    List<String> records =
+        List.of(
+            MADE.text(),
+            people.take(ring, RingChange.of(ring).custody(custody -> custody.with(hot))));
+    BackupHeader header =
+        new BackupHeader(
+            1, ring.name(), ring.genesis().hex(), DEVICE, hot.id(), 1, 1, 1, List.of());
+    Path path = folder.resolve("hot");
+    try (OutputStream out = Files.newOutputStream(path)) {
+      BackupFile.write(
+          out, header, hot.custodians(), records, MADE.identity(DEVICE), plain -> plain.write(1));
+    }
+    BackupFile file = BackupFile.read(path);
+    assertThat(Copies.requireRestorable(ring, file, false).keyIds()).isEqualTo(copy(2).keyIds());
+
+    sign(RingChange.of(ring).refresh(TestRing.MAIN));
+    new TestResharing(MADE).commit(ring, TestRing.MAIN);
+    assertThat(CopyState.of(ring, hot).current()).isTrue();
+    assertThatThrownBy(() -> Copies.requireRestorable(ring, file, true))
+        .hasMessageContaining("new share of key main");
+
+    Custody.Restore restore = new Custody.Restore("r", DEVICE, listed().header().copy());
+    sign(RingChange.of(ring).custody(custody -> custody.with(restore)));
+    assertThatThrownBy(() -> Copies.requireRestorable(ring, file, true))
+        .hasMessageContaining("former machine");
+  }
+
   private BackupFile listed() throws IOException {
     sign(RingChange.of(ring).custody(custody -> custody.with(copy(2))));
     return write(2, bytes(1));

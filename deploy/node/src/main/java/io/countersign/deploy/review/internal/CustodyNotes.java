@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.AffectedKeys;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.evidence.internal.Roster;
 import io.countersign.protocol.thresholdrsa.Family;
 import java.util.ArrayList;
@@ -63,7 +64,10 @@ final class CustodyNotes {
 
   private void addStale(List<String> details, KeyRecord key) {
     List<String> stale =
-        copiesWith(key).stream().map(c -> c.kind() + " " + c.id() + " of " + c.party()).toList();
+        copiesWith(key).stream()
+            .filter(c -> !HotStandbys.isHot(c))
+            .map(c -> c.kind() + " " + c.id() + " of " + c.party())
+            .toList();
     if (!stale.isEmpty()) {
       details.add("these become stale, so make new ones afterwards: " + String.join(", ", stale));
     }
@@ -215,7 +219,11 @@ final class CustodyNotes {
 
   private List<Custody.Copy> copiesWith(KeyRecord key) {
     return is.copies().stream()
-        .filter(copy -> copy.keyIds().stream().anyMatch(key.families()::containsValue))
+        .filter(
+            copy ->
+                HotStandbys.isHot(copy)
+                    ? key.quorums().containsKey(copy.party())
+                    : copy.keyIds().stream().anyMatch(key.families()::containsValue))
         .toList();
   }
 
@@ -228,6 +236,16 @@ final class CustodyNotes {
             device + " is revoked once it holds no key, with no further approval",
             List.of(
                 "so are its message server, its machines, and their node if it serves no other device"));
+      }
+    }
+    for (Custody.Copy copy : HotStandbys.all(is)) {
+      if (!was.copies().contains(copy)) {
+        note(
+            "device",
+            copy.party(),
+            "the hot standby of %s then gets all its present and future shares, with no further approval"
+                .formatted(copy.party()),
+            List.of("no refresh outdates it, so it must be protected like the device"));
       }
     }
     for (Custody.Restore restore : is.restores()) {

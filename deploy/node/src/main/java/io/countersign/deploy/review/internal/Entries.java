@@ -470,6 +470,9 @@ final class Entries {
     for (Custody.Custodian one : copy.custodians()) {
       fields.put("custodian " + one.name(), "key " + Fingerprints.serial(one.agreement()));
     }
+    if (!copy.enrolment().isEmpty()) {
+      fields.put("enrolment", Fingerprints.of(copy.enrolment()));
+    }
     if (!copy.keyIds().isEmpty()) {
       fields.put(
           "sharings",

@@ -283,7 +283,8 @@ class ConfigurationDiffTest {
                         2,
                         List.of(new Custody.Custodian("zoe", "00")),
                         one,
-                        List.of(new Custody.Lock("main", 2, one)))),
+                        List.of(new Custody.Lock("main", 2, one)),
+                        "enrolment")),
                 List.of(new Custody.Restore("r1", "device-1", "b1")),
                 List.of(new Custody.Origin("device-3", one))),
             new Delegations(

@@ -71,6 +71,11 @@ public final class BackupCommand implements Callable<Integer> {
   private Optional<Path> standby = Optional.empty();
 
   @Option(
+      names = "--hot",
+      description = "With --standby: it may follow the device, and get all its future shares too.")
+  private boolean hot;
+
+  @Option(
       names = "--accept-enrolments",
       description = "Do not compare words. Use this only if you created the cards yourself.")
   private boolean accept;
@@ -106,7 +111,7 @@ public final class BackupCommand implements Callable<Integer> {
     if (names.contains("restore")) {
       Console.say("'restore' is taken as the name of a party; to restore, name the backup files");
     }
-    BackupPlan plan = new BackupPlan(names, custodians, need, standby);
+    BackupPlan plan = new BackupPlan(names, custodians, need, standby, hot);
     BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());
     BackupPlan.WordsCheck check =
         accept ? BackupPlan.WordsCheck.NONE : (maker, read) -> words.require(maker, read, answers);

@@ -1,13 +1,17 @@
 package io.countersign.deploy.cli.internal.backup;
 
 import io.countersign.admin.internal.backup.Copies;
+import io.countersign.admin.internal.backup.CustodianCards;
 import io.countersign.admin.internal.backup.Release;
 import io.countersign.admin.internal.backup.Restore;
 import io.countersign.admin.internal.backup.RestoreRecord;
+import io.countersign.admin.internal.backup.StandbyWatch;
 import io.countersign.admin.internal.backup.Ticket;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.LocalRing;
@@ -16,6 +20,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,8 +71,19 @@ public final class RestoreCommand implements Callable<Integer> {
           "Only write a crypto service's store to this new directory, even if the service was replaced or revoked.")
   private Optional<Path> store = Optional.empty();
 
+  @Option(
+      names = "--when-down",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Seconds.class,
+      description =
+          "Be a hot standby: prove each new version of FILE, and restore it once its device has been down this long.")
+  private Optional<Duration> whenDown = Optional.empty();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (whenDown.isPresent()) {
+      return standBy(whenDown.get());
+    }
     Restore restore =
         new Restore(
             options.home(),
@@ -87,6 +103,27 @@ public final class RestoreCommand implements Callable<Integer> {
       return print(written);
     }
     return finish(((Restore.Restored) result).tickets());
+  }
+
+  private int standBy(Duration patience) throws IOException, InterruptedException {
+    CustodianCards cards = custodians.cards(/* nonInteractive= */ true);
+    if (paths.size() != 1 || cards.cards().size() != 1 || store.isPresent() || !answers.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--when-down goes with one file and one --card, and neither --piece nor --store-only");
+    }
+    record.unattended();
+    Restore restore =
+        new Restore(
+            options.home(),
+            options.ring(),
+            trust.value(),
+            cards,
+            answers,
+            record.listener(options));
+    return finish(
+        ((Restore.Restored) new StandbyWatch(restore, paths.get(0), patience).takeOver(replace))
+            .tickets());
   }
 
   private int ask(Release.Request request) throws InterruptedException {

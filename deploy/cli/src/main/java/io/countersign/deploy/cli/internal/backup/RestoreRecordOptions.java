@@ -5,6 +5,7 @@ import io.countersign.admin.internal.backup.RestoreRecord;
 import io.countersign.admin.internal.backup.Ticket;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -19,8 +20,15 @@ final class RestoreRecordOptions {
       description = "Keep the shares, and with them the other devices' backups.")
   private boolean noRefresh;
 
+  private boolean unattended;
+
+  /** Lets the restore and its record go ahead with nobody at the terminal. */
+  void unattended() {
+    unattended = true;
+  }
+
   Listener listener(RingOptions options) {
-    return change.confirmation().listener(options.isNonInteractive());
+    return unattended ? Console::say : change.confirmation().listener(options.isNonInteractive());
   }
 
   /** Has the record signed, and returns the exit code. */

@@ -1,6 +1,8 @@
 package io.countersign.deploy.cli.internal.backup;
 
 import io.countersign.admin.internal.backup.Sealer;
+import io.countersign.admin.internal.backup.StandbyFeed;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -39,8 +41,22 @@ final class SealCommand implements Callable<Integer> {
       description = "The copy in the record (default: the party's latest).")
   private String copy = "";
 
+  @Option(
+      names = "--follow",
+      description =
+          "Keep running, and rewrite the file of the device's hot standby after each change.")
+  private boolean follow;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (follow) {
+      if (names.size() != 1 || !copy.isEmpty() || options.json()) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, "--follow goes with one device, and neither --copy nor --json");
+      }
+      StandbyFeed.run(options.existing(), names.get(0), output.path(), Console::say);
+      return ExitCode.DONE.code();
+    }
     List<Sealer.Sealed> sealed =
         new Sealer(options.existing(), output.path(), Console::say).sealAll(names, copy);
     if (options.json()) {

@@ -82,6 +82,6 @@ public final class StatusCommand implements PlainCommand {
       Console.print("delegations");
       found.delegations().forEach(one -> Console.print("  " + DelegationText.line(one)));
     }
-    Copies.statusLines(found.ring()).forEach(Console::print);
+    Copies.statusLines(found.ring(), found.copies()).forEach(Console::print);
   }
 }

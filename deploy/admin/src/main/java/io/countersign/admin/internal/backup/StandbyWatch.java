@@ -1,0 +1,207 @@
+package io.countersign.admin.internal.backup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Deadline;
+import io.countersign.client.internal.StagedFile;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.ProcessLock;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.HotStandbys;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The loop on a hot standby's machine. It proves each new file with the standby's card, and keeps
+ * the last good one, since its source may be lost with the device. Once the coordinator has
+ * reported the device down for long enough, it restores that file.
+ */
+public final class StandbyWatch {
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  private final Restore restore;
+  private final RingFolder folder;
+  private final Path source;
+  private final Path kept;
+  private final Duration patience;
+
+  private List<Long> seen = List.of();
+  private String sourceProblem = "";
+  private String keptProblem = "";
+
+  /**
+   * @param patience how long the device must be down without a break
+   */
+  public StandbyWatch(Restore restore, Path source, Duration patience) {
+    this.restore = restore;
+    this.folder = RingFolder.of(restore.home(), restore.ring());
+    this.source = source;
+    this.kept = StandbyReport.directory(folder).resolve(source.getFileName() + ".kept");
+    this.patience = patience;
+  }
+
+  /** Stands by until the device is down, and then restores it. */
+  public Restore.Result takeOver(boolean replace) throws IOException, InterruptedException {
+    if (!folder.hasRequester()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "a hot standby asks the coordinator about its device: first add a requester on this machine, see docs/operate/backups.md");
+    }
+    BackupHeader header = BackupFile.read(Files.exists(kept) ? kept : source).header();
+    if (!header.copy().startsWith(HotStandbys.ID_PREFIX)) {
+      throw new AdminException(
+          Reason.LOCAL,
+          source
+              + " is not a hot standby's file: make one with 'countersign backup NAME --standby FILE --hot'");
+    }
+    if (Ticket.in(folder.node(header.party()).path())
+        .filter(one -> one.copy().equals(header.copy()))
+        .isPresent()) {
+      return restoreFrom(Files.exists(kept) ? kept : source, /* replace= */ false);
+    }
+    try (Session session = Session.uncached(folder, Listener.SILENT)) {
+      RecordSync.refresh(session);
+      requireListed(session.ring(), header);
+      if (Files.exists(kept)) {
+        // A wrong card must show now, and not at the takeover.
+        restore.cards().pieces(List.of(BackupFile.read(kept)));
+      } else {
+        receive(header);
+      }
+      StandbyReport report = StandbyReport.watch(folder, header.copy());
+      try (ProcessLock held = report.begin()) {
+        Objects.requireNonNull(held);
+        awaitLoss(session, header, report);
+        restore.listener().progress(header.party() + " is down: taking over");
+        return restoreFrom(kept, replace);
+      }
+    }
+  }
+
+  private Restore.Result restoreFrom(Path file, boolean replace)
+      throws IOException, InterruptedException {
+    Restore.Result result = restore.parties(List.of(file), replace);
+    Files.deleteIfExists(kept);
+    return result;
+  }
+
+  private void awaitLoss(Session session, BackupHeader first, StandbyReport report)
+      throws IOException, InterruptedException {
+    BackupHeader header = first;
+    Optional<Deadline> due = Optional.empty();
+    do {
+      boolean down = false;
+      String unreachable = "";
+      try {
+        RecordSync.fetch(session);
+        down =
+            session.api().status().devices().stream()
+                .anyMatch(one -> one.name().equals(first.party()) && one.state().equals("down"));
+      } catch (ApiException e) {
+        unreachable = "it cannot take over without a coordinator: " + e.getMessage();
+      }
+      requireListed(session.ring(), header);
+      header = update(session.ring(), header);
+      String overdue =
+          StandbyReport.isOverdue(header.time())
+              ? "its last file is of %s: check 'countersign backup seal --follow' on the device's machine"
+                  .formatted(header.time())
+              : "";
+      report.write(
+          Stream.of(unreachable, keptProblem, sourceProblem, overdue)
+              .filter(one -> !one.isEmpty())
+              .findFirst()
+              .orElse(""),
+          restore.listener());
+      due = down ? due.or(() -> Optional.of(Deadline.after(patience))) : Optional.empty();
+      if (keptProblem.isEmpty() && due.filter(Deadline::hasPassed).isPresent()) {
+        return;
+      }
+    } while (Deadline.never().pause(POLL));
+  }
+
+  private void requireListed(Ring ring, BackupHeader header) throws IOException {
+    if (ring.revokes(header.party()) || ring.policy().custody().copy(header.copy()).isEmpty()) {
+      Files.deleteIfExists(kept);
+      throw new AdminException(
+          Reason.REFUSED,
+          "record %d revokes %s or does not list this hot standby, so no copy is kept here: see 'countersign backup list'"
+              .formatted(ring.sequence(), header.party()));
+    }
+  }
+
+  /** Looks at the files if the source or the record has changed, and returns the kept header. */
+  private BackupHeader update(Ring ring, BackupHeader last)
+      throws IOException, InterruptedException {
+    List<Long> now =
+        List.of(ring.sequence(), source.toFile().lastModified(), source.toFile().length());
+    if (now.equals(seen)) {
+      return last;
+    }
+    seen = now;
+    sourceProblem = "";
+    keptProblem = "";
+    try {
+      receive(last);
+    } catch (AdminException | IOException e) {
+      sourceProblem = "%s was not taken: %s".formatted(source, Causes.of(e));
+    }
+    BackupFile file = BackupFile.read(kept);
+    try {
+      Copies.requireRestorable(ring, file, restore.trust().partial());
+    } catch (AdminException e) {
+      keptProblem = String.valueOf(e.getMessage());
+    }
+    return file.header();
+  }
+
+  private void receive(BackupHeader last) throws IOException, InterruptedException {
+    PrivateFiles.folder(StandbyReport.directory(folder));
+    try (StagedFile staged = StagedFile.beside(kept)) {
+      staged.keepPrivate();
+      try (OutputStream out = Files.newOutputStream(staged.path())) {
+        Files.copy(source, out);
+      }
+      BackupHeader next = BackupFile.read(staged.path()).header();
+      if (next.equals(last) && Files.exists(kept)) {
+        return;
+      }
+      if (!next.copy().equals(last.copy())
+          || Comparator.comparingLong(BackupHeader::record)
+                  .thenComparingLong(BackupHeader::created)
+                  .compare(next, last)
+              < 0) {
+        throw new AdminException(
+            Reason.REFUSED,
+            "it is of another copy, or older than the last file: check what writes it");
+      }
+      VerifiedBackup.of(
+          restore.home(),
+          restore.ring(),
+          restore.trust(),
+          List.of(staged.path()),
+          restore.cards(),
+          Listener.SILENT);
+      staged.replace();
+      if (next.record() > last.record()) {
+        restore
+            .listener()
+            .progress("proved the copy of %s at record %d".formatted(next.party(), next.record()));
+      }
+    }
+  }
+}
