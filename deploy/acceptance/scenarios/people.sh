@@ -5,8 +5,8 @@
 # The keys swa, main and ca are locked by the people's cards. The key nightly is not, so it allows grants and plain delegation.
 steps=(
   cards ceremony approving ca batches unlocking rules held-cards delegation console pipeline accounts
-  lost-card leaver added-device replaced-device refresh restored-devices restored-coordinator years-later tarball
-  java-program
+  lost-card leaver added-device replaced-device refresh restored-devices restored-coordinator lost-coordinator
+  years-later tarball java-program
 )
 people=$work/people
 

@@ -34,7 +34,7 @@ public final class Ring {
   /** The most keys of which one device may hold shares; deleted keys do not count. */
   public static final int MAX_KEYS_PER_DEVICE = KeySets.MOST;
 
-  private volatile RingView view;
+  private volatile Peers peers;
 
   /**
    * A node or requester.
@@ -165,7 +165,21 @@ public final class Ring {
   }
 
   Ring(RingView view) {
-    this.view = view;
+    this(Peers.of(view));
+  }
+
+  private Ring(Peers peers) {
+    this.peers = peers;
+  }
+
+  /** Deals with this coordinator in place of the lost ones, unless records have ended them all. */
+  public synchronized void accept(InterimCoordinator interim) {
+    peers = Peers.of(view(), interim);
+  }
+
+  /** Returns the accepted interim coordinator, while the records still list a lost one. */
+  public Optional<InterimCoordinator> interimCoordinator() {
+    return peers.interim();
   }
 
   /**
@@ -173,7 +187,7 @@ public final class Ring {
    * does not affect it.
    */
   public Ring snapshot() {
-    return new Ring(view);
+    return new Ring(peers);
   }
 
   /** A validated successor of the current record, ready for {@link #take}. */
@@ -227,7 +241,7 @@ public final class Ring {
    *     ring-record}, {@code ring-record:sequence}, {@code ring-record:change}
    */
   public Next next(String text) {
-    return new Next(text, view.next(text));
+    return new Next(text, view().next(text));
   }
 
   /**
@@ -238,7 +252,7 @@ public final class Ring {
    * @throws EvidenceException as {@link #next(String)}, except for the signature
    */
   List<KeySet> requireNext(RingRecord record, Octets hash) {
-    RingView now = view;
+    RingView now = view();
     int version =
         now.formatVersion < AccessPolicy.RECORD_VERSION ? RingRecord.VERSION : now.formatVersion;
     return RingSuccession.checkProposed(
@@ -247,17 +261,17 @@ public final class Ring {
 
   /** Returns the immutable view of the current record. */
   RingView view() {
-    return view;
+    return peers.view();
   }
 
   /** Returns the format version that a party needs in order to read all of this ring's records. */
   public int formatVersion() {
-    return view.formatVersion;
+    return view().formatVersion;
   }
 
   /** Returns true if the text is a JWS of the current record, ignoring the signature. */
   public boolean isInForce(String text) {
-    return view.isOf(text);
+    return view().isOf(text);
   }
 
   /**
@@ -266,25 +280,25 @@ public final class Ring {
    * @throws EvidenceException {@code ring-record:sequence} if another record was applied meanwhile
    */
   public synchronized void take(Next next) {
-    if (next.hash().equals(view.hash)) {
+    if (next.hash().equals(view().hash)) {
       return;
     }
-    RingSuccession.checkFollows(view, next.view.record);
-    view.succeededBy(next.view);
-    view = next.view;
+    RingSuccession.checkFollows(view(), next.view.record);
+    view().succeededBy(next.view);
+    peers = peers.after(next.view);
   }
 
   public String name() {
-    return view.record.ring();
+    return view().record.ring();
   }
 
   public long sequence() {
-    return view.record.sequence();
+    return view().record.sequence();
   }
 
   /** Returns the highest epoch of any key, which is 0 while all shares are as first dealt. */
   public int epoch() {
-    return view.keys.values().stream()
+    return view().keys.values().stream()
         .flatMap(key -> key.families().values().stream())
         .mapToInt(PublicRecord::epoch)
         .max()
@@ -293,12 +307,12 @@ public final class Ring {
 
   /** Returns the SHA-256 of the current record's payload. */
   public Octets hash() {
-    return view.hash;
+    return view().hash;
   }
 
   /** Returns the SHA-256 of a record's payload, or empty for a record not yet applied. */
   public Optional<Octets> hash(long sequence) {
-    List<Octets> hashes = view.hashes;
+    List<Octets> hashes = view().hashes;
     return sequence < 0 || sequence >= hashes.size()
         ? Optional.empty()
         : Optional.of(hashes.get((int) sequence));
@@ -306,16 +320,16 @@ public final class Ring {
 
   /** Returns the ring's permanent fingerprint: the SHA-256 of the payload of record 0. */
   public Octets genesis() {
-    return view.hashes.get(0);
+    return view().hashes.get(0);
   }
 
   /** Returns the full content of the current record, whichever version it was written in. */
   public RingRecord record() {
-    return view.record;
+    return view().record;
   }
 
   public Optional<Party> party(String name) {
-    return Optional.ofNullable(view.parties.get(name));
+    return Optional.ofNullable(peers.byName().get(name));
   }
 
   /**
@@ -323,38 +337,35 @@ public final class Ring {
    * with the current one. What it signed earlier verifies under one of them.
    */
   public List<Party> history(String name) {
-    RingView now = view;
-    return Stream.concat(now.past.formerParties().stream(), now.parties.values().stream())
-        .filter(party -> party.name().equals(name))
-        .toList();
+    return peers.history(name);
   }
 
   /** Returns true if the party is revoked, and false for an unknown name. */
   public boolean revokes(String party) {
-    return view.revokes(party);
+    return party(party).filter(Party::revoked).isPresent();
   }
 
   /** Returns true if the agent or the node that hosts their card is revoked. */
   public boolean revokes(Agent agent) {
-    return view.revokes(agent);
+    return view().revokes(agent);
   }
 
   /** Returns true if this record or an earlier one lists a card with this key. */
   public boolean hasListed(RSAPublicKey card) {
-    return view.past.keyOwners().containsKey(Octets.of(card.getModulus().toByteArray()));
+    return view().past.keyOwners().containsKey(Octets.of(card.getModulus().toByteArray()));
   }
 
   public Collection<Party> parties() {
-    return List.copyOf(view.parties.values());
+    return List.copyOf(peers.byName().values());
   }
 
   public List<Party> parties(Role role) {
-    return view.parties.values().stream().filter(p -> p.role() == role).toList();
+    return peers.byName().values().stream().filter(p -> p.role() == role).toList();
   }
 
   /** Returns the unrevoked parties with a role. */
   public List<Party> inForce(Role role) {
-    return view.parties.values().stream().filter(p -> p.role() == role && !p.revoked()).toList();
+    return peers.byName().values().stream().filter(p -> p.role() == role && !p.revoked()).toList();
   }
 
   /**
@@ -371,7 +382,7 @@ public final class Ring {
    * @throws IllegalArgumentException if the party is not a message server
    */
   public Party servedBy(Party messageServer) {
-    return view.servedBy(messageServer);
+    return view().servedBy(messageServer);
   }
 
   /**
@@ -395,34 +406,34 @@ public final class Ring {
    * @param certificate in DER
    */
   public Optional<Party> partyOfTls(byte[] certificate) {
-    return Optional.ofNullable(view.byTls.get(Octets.of(certificate)));
+    return Optional.ofNullable(peers.byTls().get(Octets.of(certificate)));
   }
 
   /** Returns the current access policy; {@link AccessPolicy#NONE} if the records have none. */
   public AccessPolicy policy() {
-    return view.policy;
+    return view().policy;
   }
 
   /** Returns the unrevoked requesters and services. */
   public List<Party> submitters() {
-    return view.parties.values().stream()
+    return peers.byName().values().stream()
         .filter(p -> p.role().submitsRequests() && !p.revoked())
         .toList();
   }
 
   /** Returns the domains, nodes and engines of the crypto service. */
   public Services services() {
-    return view.policy.services();
+    return view().policy.services();
   }
 
   /** Returns the builds that devices and services may run. */
   public Software software() {
-    return view.policy.software();
+    return view().policy.software();
   }
 
   /** Returns the unrevoked service nodes of a domain. */
   public List<Party> servicesOf(String domain) {
-    RingView now = view;
+    RingView now = view();
     return now.parties.values().stream()
         .filter(
             p ->
@@ -438,28 +449,28 @@ public final class Ring {
 
   /** Returns the current record's content together with the policy. */
   public Configuration configuration() {
-    return view.configuration();
+    return view().configuration();
   }
 
   /** Returns a key's approval settings, or the defaults if the policy has no entry for it. */
   public AccessPolicy.Key settings(String key) {
-    return view.settings(key);
+    return view().settings(key);
   }
 
   /** Returns the approvals that a device needs now for a key. It overrides the key's metadata. */
   public int quorum(KeySet key, String device) {
-    return view.quorum(key, device);
+    return view().quorum(key, device);
   }
 
   /** Returns an agent's registrations, one for each device. Only a person can have several. */
   public List<Agent> registrations(String name) {
-    return List.copyOf(view.registrationsByName.getOrDefault(name, List.of()));
+    return List.copyOf(view().registrationsByName.getOrDefault(name, List.of()));
   }
 
   /** Returns an agent's registration at one device. */
   public Optional<Agent> agent(String name, String device) {
     return Named.find(
-        view.registrationsByName.getOrDefault(name, List.of()), Agent::device, device);
+        view().registrationsByName.getOrDefault(name, List.of()), Agent::device, device);
   }
 
   /**
@@ -467,11 +478,11 @@ public final class Ring {
    * for device and keys, use {@link #registrations} or {@link #agent(String, String)}.
    */
   public Optional<Agent> agent(String name) {
-    return Optional.ofNullable(view.agents.get(name));
+    return Optional.ofNullable(view().agents.get(name));
   }
 
   public List<Agent> agentsOf(String device) {
-    return view.agentsByDevice.getOrDefault(device, List.of());
+    return view().agentsByDevice.getOrDefault(device, List.of());
   }
 
   /** Returns the agents of a device who may approve for a key, from whom its quorum is drawn. */
@@ -481,11 +492,11 @@ public final class Ring {
 
   /** Returns the agents whose cards an approvers' node hosts. */
   public List<Agent> agentsAt(String node) {
-    return view.agents.values().stream().filter(a -> a.node().equals(node)).toList();
+    return view().agents.values().stream().filter(a -> a.node().equals(node)).toList();
   }
 
   public Optional<KeySet> key(String name) {
-    return Optional.ofNullable(view.keys.get(name));
+    return Optional.ofNullable(view().keys.get(name));
   }
 
   /**
@@ -495,7 +506,7 @@ public final class Ring {
    * @throws IllegalArgumentException if the key was never in this ring
    */
   public Instant added(KeySet key) {
-    Long seconds = view.past.keysAdded().get(key.modulus());
+    Long seconds = view().past.keysAdded().get(key.modulus());
     if (seconds == null) {
       throw new IllegalArgumentException("key " + key.name() + " is not of this ring");
     }
@@ -503,12 +514,12 @@ public final class Ring {
   }
 
   public Collection<KeySet> keys() {
-    return List.copyOf(view.keys.values());
+    return List.copyOf(view().keys.values());
   }
 
   /** Returns the undeleted keys of which a device holds shares. */
   public List<KeySet> keysOf(String device) {
-    return view.keys.values().stream()
+    return view().keys.values().stream()
         .filter(key -> !key.deleted() && key.indexOf(device).isPresent())
         .toList();
   }
@@ -518,19 +529,19 @@ public final class Ring {
    * KeyEpochs#former}.
    */
   public List<KeySet> retiredKeys() {
-    RingView now = view;
+    RingView now = view();
     return Stream.concat(now.replaced.stream(), now.keys.values().stream().filter(KeySet::deleted))
         .toList();
   }
 
   /** Returns the admin key ({@code swa}, for system-wide authority). */
   public KeySet swa() {
-    return view.swa();
+    return view().swa();
   }
 
   /** Returns the guard policy of a device or service, or empty if it is unguarded. */
   public Optional<GuardPolicy> guard(String device) {
-    return Optional.ofNullable(view.guards.get(device));
+    return Optional.ofNullable(view().guards.get(device));
   }
 
   /**

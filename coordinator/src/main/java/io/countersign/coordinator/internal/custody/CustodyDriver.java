@@ -58,7 +58,8 @@ public final class CustodyDriver {
     Turn turn = new Turn(context);
     update(turn);
     take(turn, input);
-    if (recovered) {
+    // No record can verify what an interim coordinator signs.
+    if (recovered && turn.ring().interimCoordinator().isEmpty()) {
       if (!orders.isEmpty() || !turn.ring().policy().custody().leaving().isEmpty()) {
         promises.ask(turn);
       }

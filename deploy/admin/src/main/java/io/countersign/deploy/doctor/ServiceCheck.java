@@ -13,6 +13,7 @@ import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.doctor.internal.ExpiryWarnings;
+import io.countersign.deploy.doctor.internal.InterimWarning;
 import io.countersign.deploy.doctor.internal.MissingRecords;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsException;
@@ -47,6 +48,8 @@ final class ServiceCheck {
             Diagnosis.good(
                 "requester", config.requester() + "'s keys match the configuration record"));
         parts.addAll(answers(config, keys, clock));
+        InterimWarning.of(keys.ring())
+            .ifPresent(text -> parts.add(Diagnosis.of("coordinator", Verdict.AWAY, text)));
         parts.addAll(HeldKeysCheck.of(keys.ring()));
         for (String warning : ExpiryWarnings.of(keys.ring(), clock.instant())) {
           parts.add(Diagnosis.of("expiry", Verdict.NOTE, warning));

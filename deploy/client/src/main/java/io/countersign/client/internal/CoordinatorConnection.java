@@ -249,7 +249,7 @@ public final class CoordinatorConnection {
                 + (requester == null
                     ? "): check your network, and ask an administrator whether the ring runs and your"
                         + " connection file is current"
-                    : "): see countersign status, or start the ring with countersign up"));
+                    : "): see countersign status, or start the ring with countersign up. If every coordinator is lost, see docs/operate/recovery.md"));
     failure.initCause(cause);
     return failure;
   }

@@ -6,12 +6,14 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.NodeSettings;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.protocol.evidence.InterimCoordinator;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +36,34 @@ public record Installation(
 
   public Result applyTo(Path home, Listener listener) throws IOException {
     Welcome welcome = Welcome.read(file).withApis(apis);
+    return apply(welcome, welcome.ring(), home, listener);
+  }
+
+  /**
+   * Also has the parties here accept an interim coordinator, and installs it if its keys are here.
+   *
+   * @param words those of its join request, as its maker read them aloud
+   */
+  public Result applyWithInterim(Path joinRequest, String words, Path home, Listener listener)
+      throws IOException {
+    JoinRequest request = JoinRequest.read(joinRequest);
+    if (words.isEmpty()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "an interim coordinator sees every request: add --words, as its maker reads them to you");
+    }
+    new WordsCheck(List.of(words), claim -> false)
+        .confirm(List.of(new WordsCheck.Claim(request.name(), request.words(), false)), listener);
+    Map<String, String> all = new LinkedHashMap<>(apis);
+    all.putIfAbsent(request.name(), request.api());
+    Welcome welcome = Welcome.read(file).withApis(all);
     Ring ring = welcome.ring();
+    ring.accept(InterimCoordinator.of(ring, request.party()));
+    return new Installation(file, fingerprint, all, settings).apply(welcome, ring, home, listener);
+  }
+
+  private Result apply(Welcome welcome, Ring ring, Path home, Listener listener)
+      throws IOException {
     Installer installer = new Installer(RingHome.requireOwn(home), welcome, ring, listener);
     Optional<Octets> known = installer.knownFingerprint();
     requireTrusted(ring, known);

@@ -12,6 +12,7 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.guard.HeartbeatSource;
 import io.countersign.deploy.local.PrivateFiles;
@@ -20,6 +21,7 @@ import io.countersign.deploy.local.internal.PartyFiles;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.InterimCoordinator;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -82,7 +84,7 @@ public final class Installer {
     Map<String, String> installed = new LinkedHashMap<>();
     for (Ring.Party party : ring.parties()) {
       Newcomer newcomer = Newcomer.of(home, party.name());
-      if (newcomer.isIn(ring)) {
+      if (newcomer.isIn(ring) || isInterim(newcomer)) {
         Path place = place(party);
         if (Files.exists(place.resolve(configName(party.role())))) {
           new KeySwap(ring, party, welcome, newcomer, clock, listener).in(place, settings);
@@ -97,6 +99,23 @@ public final class Installer {
       }
     }
     return installed;
+  }
+
+  private boolean isInterim(Newcomer newcomer) throws IOException {
+    return newcomer.exists()
+        && ring.interimCoordinator()
+            .map(InterimCoordinator::party)
+            .equals(Optional.of(newcomer.request().party()));
+  }
+
+  /** Gives a party the records and any interim coordinator. Returns true if it must restart. */
+  private boolean inform(Path recordFile) throws IOException {
+    Optional<InterimCoordinator> interim = ring.interimCoordinator();
+    boolean lacked = welcome.copyTo(recordFile);
+    if (interim.isPresent()) {
+      new RecordFiles(recordFile).keep(interim.get());
+    }
+    return lacked || interim.isPresent();
   }
 
   private void expose(String node) throws IOException {
@@ -137,7 +156,7 @@ public final class Installer {
       PrivateFiles.deleteTree(making.resolve(leftover));
     }
     PrivateFiles.replace(making.resolve("ring.jws"), welcome.records().get(0));
-    welcome.copyTo(making.resolve("ring.jws"));
+    inform(making.resolve("ring.jws"));
     Path conf = making.resolve(configName(role));
     String ownApi = newcomer.request().api();
     if (ownApi.isEmpty() && role == Role.SERVICE) { // It listens where the one it replaces did.
@@ -188,7 +207,7 @@ public final class Installer {
   public List<String> updateParties(Map<String, String> apis) throws IOException {
     List<String> updated = new ArrayList<>();
     for (NodeConfig node : RingHome.nodes(folder, listener)) {
-      if (welcome.copyTo(node.recordFile())) {
+      if (inform(node.recordFile())) {
         updated.add(node.node());
       }
       if (node.part() instanceof NodeConfig.HeartbeatPart source) {
@@ -229,7 +248,7 @@ public final class Installer {
   private Optional<String> updateClient(Path conf, Map<String, String> overrides)
       throws IOException {
     ClientConfig client = NodeConfigReader.readClient(conf);
-    boolean changed = welcome.copyTo(client.recordFile());
+    boolean changed = inform(client.recordFile());
     changed |= setApis(conf, "api", client.recordFile(), client.coordinators(), overrides);
     return changed ? Optional.of(client.requester()) : Optional.empty();
   }

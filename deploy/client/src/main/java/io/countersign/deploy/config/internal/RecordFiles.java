@@ -1,6 +1,7 @@
 package io.countersign.deploy.config.internal;
 
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.InterimCoordinator;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.LocalizedNames;
@@ -72,7 +73,26 @@ public final class RecordFiles {
       applied++;
       next = text(ring.sequence() + 1);
     }
+    if (Files.exists(interimFile())) {
+      try {
+        ring.accept(InterimCoordinator.parse(TextFile.line(interimFile(), Jws.MAX_CHARS)));
+      } catch (EvidenceException e) {
+        throw new EvidenceException(
+            e.check(), interimFile() + " is damaged, so delete it: " + e.getMessage());
+      }
+    }
     return applied;
+  }
+
+  /** Makes this party accept an interim coordinator whenever it applies its records. */
+  public void keep(InterimCoordinator interim) throws IOException {
+    write(interimFile(), interim.text());
+    DurableFiles.syncDirectory(first.resolveSibling(""));
+  }
+
+  /** It is not signed, so it belongs with the party's configuration. */
+  private Path interimFile() {
+    return first.resolveSibling("interim-coordinator");
   }
 
   /**

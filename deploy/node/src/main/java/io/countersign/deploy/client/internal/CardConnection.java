@@ -85,6 +85,7 @@ public final class CardConnection {
   }
 
   public synchronized Ring ring() {
+    file.interim().ifPresent(cache.ring()::accept);
     return cache.ring();
   }
 
@@ -134,6 +135,9 @@ public final class CardConnection {
     } catch (ClientException e) {
       if (e.status() != NOT_FOUND) {
         throw e;
+      }
+      if (cache.size() > before) {
+        file.interim().ifPresent(cache.ring()::accept);
       }
       return cache.size() - before;
     }

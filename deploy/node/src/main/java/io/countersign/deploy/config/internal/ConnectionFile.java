@@ -5,7 +5,9 @@ import com.typesafe.config.ConfigUtil;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Hex;
+import io.countersign.protocol.evidence.InterimCoordinator;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -13,6 +15,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -25,7 +28,12 @@ import java.util.stream.Collectors;
  * @param hash hash of that record
  */
 public record ConnectionFile(
-    String ring, Octets genesis, long sequence, Octets hash, List<Coordinator> coordinators) {
+    String ring,
+    Octets genesis,
+    long sequence,
+    Octets hash,
+    List<Coordinator> coordinators,
+    Optional<InterimCoordinator> interim) {
   private static final int VERSION = 1;
   private static final int HASH_OCTETS = 32;
   private static final int MOST_COORDINATORS = 32;
@@ -49,7 +57,13 @@ public record ConnectionFile(
                         .map(party -> Octets.of(party.tls().getPublicKey().getEncoded()).sha256())
                         .map(key -> new Coordinator(one.name(), one.api(), key)))
             .toList();
-    return new ConnectionFile(ring.name(), ring.genesis(), ring.sequence(), ring.hash(), pinned);
+    return new ConnectionFile(
+        ring.name(),
+        ring.genesis(),
+        ring.sequence(),
+        ring.hash(),
+        pinned,
+        ring.interimCoordinator());
   }
 
   /** Returns the file's content. */
@@ -73,7 +87,11 @@ public record ConnectionFile(
         "sequence = " + sequence,
         "record = \"" + hash.hex() + "\"",
         "coordinators = [",
-        entries + "]\n");
+        entries
+            + "]\n"
+            + interim
+                .map(one -> "interim = " + ConfigUtil.quoteString(one.text()) + "\n")
+                .orElse(""));
   }
 
   /**
@@ -96,7 +114,7 @@ public record ConnectionFile(
       return parse(config);
     } catch (com.typesafe.config.ConfigException e) {
       throw unusable(file, "a setting is missing or has the wrong type: " + e.getMessage());
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | EvidenceException e) {
       throw unusable(file, String.valueOf(e.getMessage()));
     }
   }
@@ -106,7 +124,8 @@ public record ConnectionFile(
     require(
         version == VERSION,
         "it has version " + version + ", and this program reads " + VERSION + ", so upgrade it");
-    requireOnly(config, "version", "ring", "record-0", "sequence", "record", "coordinators");
+    requireOnly(
+        config, "version", "ring", "record-0", "sequence", "record", "coordinators", "interim");
     List<Coordinator> coordinators =
         config.getConfigList("coordinators").stream().map(ConnectionFile::coordinator).toList();
     require(
@@ -118,7 +137,10 @@ public record ConnectionFile(
         hash(config, "record-0"),
         config.getLong("sequence"),
         hash(config, "record"),
-        coordinators);
+        coordinators,
+        config.hasPath("interim")
+            ? Optional.of(InterimCoordinator.parse(config.getString("interim")))
+            : Optional.empty());
   }
 
   private static Coordinator coordinator(Config entry) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,6 +52,19 @@ public final class InstallCommand implements Callable<Integer> {
       description = "Where the requesters here reach a coordinator. May be repeated.")
   private Map<String, String> apis = new LinkedHashMap<>();
 
+  @Option(
+      names = "--interim-coordinator",
+      paramLabel = "JOIN",
+      description =
+          "When every coordinator is lost: accept the one of this join request until a record lists it.")
+  private Optional<Path> interim = Optional.empty();
+
+  @Option(
+      names = "--words",
+      paramLabel = "WORDS",
+      description = "The words of that join request, from its maker.")
+  private String words = "";
+
   @Option(names = "--non-interactive", description = "Never prompt. This command never does.")
   @SuppressWarnings("unused")
   private boolean nonInteractive;
@@ -66,9 +80,11 @@ public final class InstallCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    Installation installation = new Installation(file, fingerprint, apis, settings.settings());
     Installation.Result result =
-        new Installation(file, fingerprint, apis, settings.settings())
-            .applyTo(options.home(), Console::say);
+        interim.isPresent()
+            ? installation.applyWithInterim(interim.get(), words, options.home(), Console::say)
+            : installation.applyTo(options.home(), Console::say);
     Ring ring = result.ring();
     Map<String, String> installed = result.installed();
     List<String> updated = result.updated();

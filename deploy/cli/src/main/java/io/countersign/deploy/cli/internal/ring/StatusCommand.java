@@ -12,6 +12,7 @@ import io.countersign.deploy.cli.internal.options.PlainCommand;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.unlock.LockText;
+import io.countersign.deploy.doctor.internal.InterimWarning;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.internal.SharedProcess;
@@ -55,6 +56,7 @@ public final class StatusCommand implements PlainCommand {
       }
       Consumer<String> out = options.json() ? Console::say : Console::print;
       found.missingRecords().ifPresent(out);
+      InterimWarning.of(session.ring()).ifPresent(out);
       SharedProcess.notice(folder).ifPresent(out);
       ErasingNotice.lines(session.ring(), folder).forEach(out);
       ExpiryNotice.print(session, folder);

@@ -285,8 +285,8 @@ class OwnConnectionTest {
               old.sequence(),
               old.hash(),
               List.of(
-                  first,
-                  new ConnectionFile.Coordinator(first.name(), later.api(), first.tlsKey())));
+                  first, new ConnectionFile.Coordinator(first.name(), later.api(), first.tlsKey())),
+              Optional.empty());
       server.close();
 
       assertThat(synchronize(both, "stale").sequence()).isEqualTo(2);

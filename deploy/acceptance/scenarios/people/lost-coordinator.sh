@@ -1,0 +1,33 @@
+# shellcheck shell=bash disable=SC2154
+# The only coordinator is lost with no backup. A member coordinates from a machine of their own, with new keys. People sign a document
+# through it, and then the record that lists it.
+holders=(basalt cobalt dolomite emerald)
+destroy hub
+says 2 'every coordinator is lost' cs status
+must cs node welcome --output ring.welcome
+words=$(on hub node new hub --role coordinator --address "$(free_address)" --api "$(free_address)" 2>said)
+install=(node install ring.welcome --interim-coordinator hub.join)
+says 1 'add --words' on basalt "${install[@]}"
+says 6 'other words' on basalt "${install[@]}" --words babab
+absent "$nodes/basalt/interim-coordinator"
+for machine in hub "${holders[@]}"; do must on "$machine" "${install[@]}" --words "$words" --fingerprint "$(fingerprint cobalt)"; done
+must cs "${install[@]}" --words "$words"
+end_nodes "${holders[@]}"
+boot hub "${holders[@]}"
+await_up "${holders[@]}"
+share_connection
+
+says 0 'hub is an interim coordinator' cs status
+says '[12]' 'hub is an interim coordinator' cs doctor
+file=$(document)
+people_sign "$file" --key main
+verifies "$file"
+
+approved node replace hub.join --words "$words" --force
+must cs status
+lacks said 'interim coordinator'
+share_connection
+lacks "$people/ring.connection" interim
+file=$(document)
+people_sign "$file" --key main --evidence
+must cs verify "$file" "$file.sig" --evidence "$file.evidence"
