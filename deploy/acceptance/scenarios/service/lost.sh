@@ -50,6 +50,15 @@ call local:demo decrypt billing archive invoice imported.jwe 422
 shows '.code == "key-missing"'
 says 0 '^invoices  *4  *current' cs service key list --node $node
 
+# The root key rotates. The store that is rescued below is still under the retired one.
+must cs service key rotate-root --domain shared --yes
+eventually health '.state == "sealed"'
+unseals
+encrypts local:demo fifth.jwe
+[[ $(header fifth.jwe kid) == invoices:5-* ]] || fail "new data is still under $(header fifth.jwe kid)"
+says 0 'before version 2 are retired' cs service key rotate-root --domain shared --finish --yes
+opens local:demo fourth.jwe
+
 must cs member revoke $node --yes
 kill_nodes $node
 
@@ -64,6 +73,6 @@ rm -r "$nodes/$node/service/store"
 mv rescued "$nodes/$node/service/store"
 start_nodes $node
 unseals
-opens local:demo imported.jwe
+for output in imported.jwe fifth.jwe; do opens local:demo $output; done
 must cs member revoke $node --yes
 kill_nodes $node

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -41,7 +42,56 @@ public final class DomainRoots {
    * so no service uses it as one.
    */
   public static Services.Engine entry(Services.Domain domain) {
-    String hash = label(domain.unwrapKey(), derived(domain)).sha256().hex();
+    return entry(domain, derived(domain));
+  }
+
+  /**
+   * Returns the entry that makes a later version of the root key current. These are all derived.
+   */
+  public static Services.Engine rotation(Services.Domain domain, int version) {
+    return entry(domain, derived(domain, version));
+  }
+
+  /** Returns the entry that retires the versions before this one. */
+  public static Services.Engine retirement(Services.Domain domain, int version) {
+    return entry(domain, "only " + derived(domain, version));
+  }
+
+  /** Returns the current version of a domain's root key, from 1. */
+  public static int version(Services services, Services.Domain domain) {
+    int version = 1;
+    while (services.engines().contains(rotation(domain, version + 1))) {
+      version++;
+    }
+    return version;
+  }
+
+  /** Returns the lowest version that is not retired. */
+  public static int minVersion(Services services, Services.Domain domain) {
+    int version = version(services, domain);
+    while (version > 1 && !services.engines().contains(retirement(domain, version))) {
+      version--;
+    }
+    return version;
+  }
+
+  /** Returns true if an engine is an entry in effect about a root key. */
+  public static boolean isEntry(Services services, Services.Engine engine) {
+    return services
+        .domain(engine.domain())
+        .filter(
+            domain ->
+                engine.equals(entry(domain))
+                    || IntStream.rangeClosed(2, version(services, domain))
+                        .anyMatch(
+                            n ->
+                                engine.equals(rotation(domain, n))
+                                    || engine.equals(retirement(domain, n))))
+        .isPresent();
+  }
+
+  private static Services.Engine entry(Services.Domain domain, String what) {
+    String hash = label(domain.unwrapKey(), what).sha256().hex();
     return new Services.Engine(
         "root-" + hash.substring(0, 16), domain.name(), Services.Engine.SOFTWARE, hash, true);
   }
@@ -56,6 +106,11 @@ public final class DomainRoots {
     return new Derived(domain.unwrapKey(), derived(domain));
   }
 
+  /** Returns a version from 2 of a domain's root key. No version tells anything of another. */
+  public static RingSecret rotatedRoot(Services.Domain domain, int version) {
+    return new Derived(domain.unwrapKey(), derived(domain, version));
+  }
+
   /** Returns the root key in a revoked service's capsule, for another service of its domain. */
   public static RingSecret handedOver(WrappedSecret root) {
     return new HandedOver(root);
@@ -68,6 +123,10 @@ public final class DomainRoots {
 
   private static String derived(Services.Domain domain) {
     return "the root key of domain " + domain.name();
+  }
+
+  private static String derived(Services.Domain domain, int version) {
+    return "version " + version + " of " + derived(domain);
   }
 
   /** Returns the label whose hash the devices raise for a derived root key. */
@@ -104,7 +163,9 @@ public final class DomainRoots {
     Services.Domain domain = own.orElseThrow();
     if (document.isDerived()) {
       UnwrapDocument.require(
-          document.what().equals(derived(domain)) && isDerived(ring.services(), domain),
+          (document.what().equals(derived(domain)) && isDerived(ring.services(), domain))
+              || IntStream.rangeClosed(2, version(ring.services(), domain))
+                  .anyMatch(version -> document.what().equals(derived(domain, version))),
           "the record names no such derived root key for domain " + domain.name());
       return;
     }

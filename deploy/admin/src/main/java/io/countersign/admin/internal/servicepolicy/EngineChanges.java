@@ -43,7 +43,7 @@ public final class EngineChanges {
         ring -> put(ring, engine.removedNow()), "the engine " + name + " is removed");
   }
 
-  private static RingChange put(Ring ring, Services.Engine engine) {
+  static RingChange put(Ring ring, Services.Engine engine) {
     return RingChange.of(ring).policy(policy -> policy.services(all -> all.with(engine)));
   }
 }

@@ -172,6 +172,8 @@ final class Entries {
           .put("kind", domain.test() ? "test" : "live")
           .put("unwrap key", domain.unwrapKey())
           .put("root key", DomainRoots.isDerived(all, domain) ? "derived from the unwrap key" : "")
+          .put("root key version", aboveOne(DomainRoots.version(all, domain)))
+          .put("root keys retired below version", aboveOne(DomainRoots.minVersion(all, domain)))
           .put("SHA-256 of the policy", domain.policyHash())
           .put(
               "policy serial",
@@ -182,7 +184,7 @@ final class Entries {
             node ->
                 entry("party", node.name()).put("domain whose root key it gets", node.domain()));
     for (Services.Engine engine : all.engines()) {
-      if (all.domain(engine.domain()).map(DomainRoots::entry).equals(Optional.of(engine))) {
+      if (DomainRoots.isEntry(all, engine)) {
         continue;
       }
       entry("engine", engine.name())
@@ -506,5 +508,9 @@ final class Entries {
         .collect(
             Collectors.groupingBy(
                 key, LinkedHashMap::new, Collectors.mapping(value, Collectors.toList())));
+  }
+
+  private static String aboveOne(int version) {
+    return version > 1 ? Integer.toString(version) : "";
   }
 }

@@ -18,9 +18,20 @@ final class Derivation {
   private static final int PART = 4;
 
   private final MasterKey root;
+  private final MasterKey tagging;
   private final Domain domain;
 
   Derivation(MasterKey root, Domain domain) {
+    this(root, root, domain);
+  }
+
+  /** Returns the derivation from another version of the root key. Its UIDs have the same tags. */
+  Derivation under(MasterKey other) {
+    return new Derivation(other, tagging, domain);
+  }
+
+  private Derivation(MasterKey root, MasterKey tagging, Domain domain) {
+    this.tagging = tagging;
     this.root = root;
     this.domain = domain;
   }
@@ -45,7 +56,7 @@ final class Derivation {
   }
 
   private String tagged(String start) {
-    return start + part(domain.context("key-tag").text(start));
+    return start + under(tagging).part(domain.context("key-tag").text(start));
   }
 
   /** Returns true if a well-formed UID has this domain's tag. */

@@ -32,7 +32,10 @@ public final class KeyServer implements AutoCloseable {
   private static final String SCHEDULE = "schedule";
   private static final String RETIRED = "key-retired";
 
-  private final MasterKey root;
+  static final String KEYS = "key/";
+  static final String STATE = "state/";
+
+  private final Roots roots;
   private final Domain domain;
   private final Storage storage;
   private final Duration interval;
@@ -54,7 +57,7 @@ public final class KeyServer implements AutoCloseable {
   private String lastProblem = "";
 
   private KeyServer(
-      MasterKey root,
+      Roots roots,
       Domain domain,
       Storage storage,
       KeySettings settings,
@@ -62,14 +65,16 @@ public final class KeyServer implements AutoCloseable {
       Predicate<Engine> enrolled,
       Consumer<KeyEvent> audit,
       Clock clock) {
-    this.root = root;
+    this.roots = roots;
     this.domain = domain;
     this.storage = storage;
     this.interval = settings.refresh();
     this.clock = clock;
-    histories = new Histories(new SealedRows(storage, root, domain, "key/"), clock);
-    rollover = new Rollover(histories, root, domain, audit, clock);
-    derivation = new Derivation(root, domain);
+    histories =
+        new Histories(
+            new SealedRows(storage, roots.current(), roots::accepted, domain, KEYS), clock);
+    rollover = new Rollover(histories, roots, domain, audit, clock);
+    derivation = new Derivation(roots.first(), domain).under(roots.current());
     cache = new KeyCache(settings.cacheSize(), clock);
     this.engines = new Engines(engines, enrolled, cache, rollover::unwrap, clock);
   }
@@ -92,16 +97,32 @@ public final class KeyServer implements AutoCloseable {
       Predicate<Engine> enrolled,
       Consumer<KeyEvent> audit,
       Clock clock) {
+    return open(
+        new Roots(List.of(root), () -> 1),
+        domain,
+        storage,
+        settings,
+        engines,
+        enrolled,
+        audit,
+        clock);
+  }
+
+  /**
+   * Opens the keys under all versions of the root key, which it owns, and moves the store to the
+   * last.
+   */
+  public static KeyServer open(
+      Roots roots,
+      Domain domain,
+      Storage storage,
+      KeySettings settings,
+      List<Engine> engines,
+      Predicate<Engine> enrolled,
+      Consumer<KeyEvent> audit,
+      Clock clock) {
     KeyServer server =
-        new KeyServer(
-            new MasterKey(root.clone()),
-            domain,
-            storage,
-            settings,
-            engines,
-            enrolled,
-            audit,
-            clock);
+        new KeyServer(roots, domain, storage, settings, engines, enrolled, audit, clock);
     try {
       server.start();
       return server;
@@ -111,7 +132,12 @@ public final class KeyServer implements AutoCloseable {
     }
   }
 
+  public int rootVersion() {
+    return roots.version();
+  }
+
   private void start() {
+    new RootRollover(roots, domain, storage, histories, rollover).run();
     current(BaseKey.TOKEN.label(), "");
     if (!interval.isZero()) {
       long millis = interval.toMillis();
@@ -177,12 +203,23 @@ public final class KeyServer implements AutoCloseable {
    */
   public Optional<KeyHandle> recover(Label label, String uid, String caller) {
     requireOpen();
-    if (!KeyInfo.labelOf(uid).equals(Optional.of(label.name()))
-        || !derivation.derives(label, uid)) {
+    if (!KeyInfo.labelOf(uid).equals(Optional.of(label.name()))) {
+      return Optional.empty();
+    }
+    Optional<Derivation> earlier =
+        roots.accepted().stream()
+            .map(derivation::under)
+            .filter(one -> one.derives(label, uid))
+            .findFirst();
+    if (earlier.isEmpty() && !derivation.derives(label, uid)) {
       return Optional.empty();
     }
     requireNotRetired(label, uid);
-    History.Version version = rollover.recover(label, KeyInfo.numberOf(uid), caller);
+    int number = KeyInfo.numberOf(uid);
+    History.Version version =
+        earlier
+            .map(from -> rollover.unstored(from, label, number))
+            .orElseGet(() -> rollover.recover(label, number, caller));
     return Optional.of(handle(label, histories.recent(label), version, caller));
   }
 
@@ -400,7 +437,7 @@ public final class KeyServer implements AutoCloseable {
    * rollback of a row goes unnoticed.
    */
   public Storage rows(String owner) {
-    return new SealedRows(storage, root, domain, "state/" + owner + "/");
+    return new SealedRows(storage, roots.current(), roots::accepted, domain, STATE + owner + "/");
   }
 
   private void requireOpen() {
@@ -413,7 +450,7 @@ public final class KeyServer implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdown();
-    root.close();
+    roots.close();
     engines.close();
   }
 }

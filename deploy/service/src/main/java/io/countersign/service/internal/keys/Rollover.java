@@ -18,12 +18,11 @@ final class Rollover {
   private final Consumer<KeyEvent> audit;
   private final Clock clock;
 
-  Rollover(
-      Histories histories, MasterKey root, Domain domain, Consumer<KeyEvent> audit, Clock clock) {
+  Rollover(Histories histories, Roots roots, Domain domain, Consumer<KeyEvent> audit, Clock clock) {
     this.histories = histories;
-    this.root = root;
+    this.root = roots.first();
     this.domain = domain;
-    this.derivation = new Derivation(root, domain);
+    this.derivation = new Derivation(root, domain).under(roots.current());
     this.audit = audit;
     this.clock = clock;
   }
@@ -121,12 +120,14 @@ final class Rollover {
     return histories
         .update(label.name(), history -> caughtUp(history, label, number, by))
         .withUid(uid)
-        .orElseGet(
-            () -> {
-              try (Material key = derivation.key(label, number)) {
-                return version(uid, label, key, false);
-              }
-            });
+        .orElseGet(() -> unstored(derivation, label, number));
+  }
+
+  /** Returns a derived version without adding it to its label. */
+  History.Version unstored(Derivation from, Label label, int number) {
+    try (Material key = from.key(label, number)) {
+      return version(from.uid(label, number), label, key, false);
+    }
   }
 
   private History caughtUp(History history, Label label, int number, String by) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The rows under a prefix, encrypted and authenticated. Each write has a key of its own, derived
@@ -24,10 +25,24 @@ final class SealedRows implements Storage {
 
   private final Storage storage;
   private final MasterKey root;
+  private final Supplier<List<MasterKey>> earlier;
   private final Domain domain;
   private final String prefix;
 
   SealedRows(Storage storage, MasterKey root, Domain domain, String prefix) {
+    this(storage, root, List::of, domain, prefix);
+  }
+
+  /**
+   * @param earlier gives the earlier root keys under which a row still opens
+   */
+  SealedRows(
+      Storage storage,
+      MasterKey root,
+      Supplier<List<MasterKey>> earlier,
+      Domain domain,
+      String prefix) {
+    this.earlier = earlier;
     this.storage = storage;
     this.root = root;
     this.domain = domain;
@@ -62,7 +77,7 @@ final class SealedRows implements Storage {
     byte[] salt = Gcm.random(SALT);
     byte[] sealed;
     try {
-      sealed = Gcm.seal(key(name, expected + 1, salt), null, Octets.EMPTY, value);
+      sealed = Gcm.seal(key(root, name, expected + 1, salt), null, Octets.EMPTY, value);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java runtime cannot encrypt with AES-GCM", e);
     }
@@ -82,18 +97,45 @@ final class SealedRows implements Storage {
           subject + ": " + Versions.unreadable(bytes[0] & 0xff, FORMAT),
           null);
     }
+    return openUnder(root, name, row)
+        .or(() -> openUnderEarlier(name, row))
+        .orElseThrow(
+            () ->
+                KeyException.damaged(
+                    subject + " was changed, or written under another name, domain or root key"));
+  }
+
+  /** Writes the rows that are under an earlier root key again. A damaged row stays as it is. */
+  void reseal() {
+    stored()
+        .forEach(
+            (name, row) ->
+                openUnderEarlier(name, row)
+                    .ifPresent(clear -> put(name, row.version(), clear.value().toByteArray())));
+  }
+
+  private Optional<Row> openUnderEarlier(String name, Row row) {
+    return earlier.get().stream().flatMap(key -> openUnder(key, name, row).stream()).findFirst();
+  }
+
+  private Optional<Row> openUnder(MasterKey under, String name, Row row) {
+    byte[] bytes = row.value().toByteArray();
+    if (bytes.length <= SALT) {
+      return Optional.empty();
+    }
     try {
-      Key key = key(name, row.version(), Arrays.copyOfRange(bytes, 1, 1 + SALT));
+      Key key = key(under, name, row.version(), Arrays.copyOfRange(bytes, 1, 1 + SALT));
       byte[] sealed = Arrays.copyOfRange(bytes, 1 + SALT, bytes.length);
-      return new Row(name, row.version(), Octets.of(Gcm.open(key, null, Octets.EMPTY, sealed)));
-    } catch (GeneralSecurityException e) {
-      throw KeyException.damaged(
-          subject + " was changed, or written under another name, domain or root key");
+      return Optional.of(
+          new Row(name, row.version(), Octets.of(Gcm.open(key, null, Octets.EMPTY, sealed))));
+    } catch (GeneralSecurityException anotherKey) {
+      return Optional.empty();
     }
   }
 
-  private Key key(String name, long version, byte[] salt) throws GeneralSecurityException {
-    return root.derive(
+  private Key key(MasterKey under, String name, long version, byte[] salt)
+      throws GeneralSecurityException {
+    return under.derive(
         domain
             .context("row")
             .octets((prefix + name).getBytes(StandardCharsets.UTF_8))

@@ -133,6 +133,10 @@ final class RingSync {
   }
 
   private void prepare(Unsealed unsealed) {
+    if (unsealed.keys().rootVersion() != roots.version()) {
+      stages.seal("the record rotates its root key");
+      return;
+    }
     Settled now = new Settled(unsealed, keys.ring().sequence(), policy.find());
     if (!now.equals(settled) && unsealed.withRoot(roots::share)) {
       now.policy().ifPresent(inForce -> unsealed.keys().prefetch(KeyLabels.all(inForce)));

@@ -13,6 +13,8 @@ import io.countersign.protocol.internal.unwrap.WrappedSecret;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.keys.Domain;
+import io.countersign.service.internal.keys.Roots;
 import io.countersign.service.internal.storage.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -126,6 +128,23 @@ final class RootKeys {
     return new Claim(
         secret.requester().equals(node) ? secret : DomainRoots.handedOver(secret),
         Optional.of(capsule.fingerprint()));
+  }
+
+  /**
+   * Returns the version of the root key that the record makes current. All else here is about
+   * version 1.
+   */
+  int version() {
+    return DomainRoots.version(ring.services(), domain());
+  }
+
+  RingSecret rotated(int version) {
+    return DomainRoots.rotatedRoot(domain(), version);
+  }
+
+  /** See {@link Roots#before}. */
+  List<byte[]> before(int version, byte[] root) {
+    return Roots.before(version, root, new Domain(domain().name(), !domain().test()), storage);
   }
 
   private void requireOwnStore() {

@@ -17,6 +17,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.internal.RunningBuild;
 import io.countersign.protocol.guard.BeatOpener;
+import io.countersign.protocol.internal.unwrap.DomainRoots;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.audit.AuditSettings;
@@ -24,6 +25,7 @@ import io.countersign.service.internal.keys.Domain;
 import io.countersign.service.internal.keys.Engine;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.KeySettings;
+import io.countersign.service.internal.keys.Roots;
 import io.countersign.service.internal.logon.Authenticator;
 import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.logon.Logon;
@@ -264,7 +266,7 @@ public final class ServiceNode implements AutoCloseable {
     return guard::silence;
   }
 
-  private Function<byte[], Unsealed> opener(
+  private Function<List<byte[]>, Unsealed> opener(
       Storage storage,
       Audit audit,
       PolicyInForce policy,
@@ -272,10 +274,10 @@ public final class ServiceNode implements AutoCloseable {
       RingAccess access) {
     List<Engine> engines = keySettings.openEngines();
     Domain domain = new Domain(domain().name(), !domain().test());
-    return root -> {
+    return roots -> {
       KeyServer server =
           KeyServer.open(
-              root,
+              new Roots(roots, () -> DomainRoots.minVersion(ring.services(), domain())),
               domain,
               storage,
               keySettings,
@@ -295,7 +297,7 @@ public final class ServiceNode implements AutoCloseable {
                 () -> authenticator.settings().require(policy.require()),
                 server,
                 clock);
-        return new Unsealed(root, server, logon, operations);
+        return new Unsealed(roots.get(0), server, logon, operations);
       } catch (RuntimeException e) {
         server.close();
         throw e;

@@ -6,10 +6,13 @@ import io.countersign.client.SigningOptions;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.Unwrapping;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.unwrap.RingSecret;
 import io.countersign.protocol.log.LogEntry;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,14 +24,14 @@ import java.util.function.Supplier;
  *
  * @param prepareStore runs before the store is read
  * @param silence gives the reason why the service must stay sealed for now, if any
- * @param opener must copy the root key
+ * @param opener gets all versions of the root key, from 1, and must copy them
  */
 record Unsealer(
     Runnable prepareStore,
     RootKeys roots,
     RingAccess access,
     Supplier<Optional<String>> silence,
-    Function<byte[], Unsealed> opener,
+    Function<List<byte[]>, Unsealed> opener,
     Consumer<LogEntry> log) {
   private static final Duration POLL = Duration.ofSeconds(3);
   private static final long PAUSE_MILLIS = 250;
@@ -38,18 +41,37 @@ record Unsealer(
     try {
       access.refresh();
       prepareStore.run();
-      RootKeys.Claim claim = roots.claim();
-      try (Unwrapping unwrapping =
-          new Unwrapping(access, claim.secret(), SigningOptions.DEFAULT.validity())) {
-        if (await(attempt, unwrapping)) {
-          open(attempt, claim, unwrapping);
-        }
-      }
+      unseal(attempt, roots.claim(), roots.version());
     } catch (IOException | RuntimeException e) {
       attempt.fails(Causes.of(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       attempt.fails("the node is ending");
+    }
+  }
+
+  /** Asks for the current version, and then for each earlier one that the store lacks. */
+  private void unseal(Stages<Unsealed>.Attempt attempt, RootKeys.Claim claim, int current)
+      throws IOException, InterruptedException {
+    List<byte[]> known = new ArrayList<>();
+    try {
+      while (known.size() < current) {
+        int version = current - known.size();
+        RingSecret wanted = version == 1 ? claim.secret() : roots.rotated(version);
+        try (Unwrapping unwrapping =
+            new Unwrapping(access, wanted, SigningOptions.DEFAULT.validity())) {
+          if (!await(attempt, unwrapping)) {
+            return;
+          }
+          known.add(0, unwrapping.secret().orElseThrow());
+          known.addAll(0, roots.before(version, known.get(0)));
+          if (known.size() == current) {
+            open(attempt, claim, unwrapping, known);
+          }
+        }
+      }
+    } finally {
+      known.forEach(root -> Arrays.fill(root, (byte) 0));
     }
   }
 
@@ -89,24 +111,26 @@ record Unsealer(
     return false;
   }
 
-  private void open(Stages<Unsealed>.Attempt attempt, RootKeys.Claim claim, Unwrapping done)
+  private void open(
+      Stages<Unsealed>.Attempt attempt, RootKeys.Claim claim, Unwrapping done, List<byte[]> known)
       throws IOException {
-    byte[] root = done.secret().orElseThrow();
-    try {
-      Optional<String> why = silence.get();
-      if (why.isPresent()) {
-        attempt.fails(why.get());
-        return;
-      }
-      String fingerprint = roots.accept(claim, root);
-      log.accept(
-          LogEntry.of(
-              "service-unsealed",
-              done.id(),
-              Map.of("fingerprint", fingerprint, "culprits", done.culprits())));
-      attempt.succeeds(opener.apply(root));
-    } finally {
-      Arrays.fill(root, (byte) 0);
+    Optional<String> why = silence.get();
+    if (why.isPresent()) {
+      attempt.fails(why.get());
+      return;
     }
+    String fingerprint = roots.accept(claim, known.get(0));
+    log.accept(
+        LogEntry.of(
+            "service-unsealed",
+            done.id(),
+            Map.of(
+                "fingerprint",
+                fingerprint,
+                "culprits",
+                done.culprits(),
+                "rootVersion",
+                (long) known.size())));
+    attempt.succeeds(opener.apply(known));
   }
 }

@@ -1,0 +1,44 @@
+package io.countersign.admin.internal.servicepolicy;
+
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.Names;
+import io.countersign.protocol.evidence.Services;
+import io.countersign.protocol.internal.unwrap.DomainRoots;
+import java.io.IOException;
+import java.util.List;
+
+/** The two records of a rotation of a domain's root key. Repeating either changes nothing. */
+public final class RootRotation {
+  private RootRotation() {}
+
+  /** Makes the next version current, unless a rotation is unfinished. */
+  public static ChangeResult begin(RingUpdater updater, String domainName)
+      throws IOException, InterruptedException {
+    Services.Domain domain = Names.domain(updater.ring(), domainName);
+    int version = DomainRoots.minVersion(updater.ring().services(), domain) + 1;
+    updater.requireVersion(DomainRoots.READER_VERSION, "earlier releases cannot rotate a root key");
+    return updater.apply(
+        ring -> EngineChanges.put(ring, DomainRoots.rotation(domain, version)),
+        List.of(
+            "The services of "
+                + domain.name()
+                + " seal themselves, and serve nothing until they are unsealed."),
+        "the root key of %s has version %d: unseal its services, back up their store, and run this with --finish"
+            .formatted(domain.name(), version));
+  }
+
+  /** Retires all versions but the current one. */
+  public static ChangeResult finish(RingUpdater updater, String domainName)
+      throws IOException, InterruptedException {
+    Services.Domain domain = Names.domain(updater.ring(), domainName);
+    int version = DomainRoots.version(updater.ring().services(), domain);
+    if (version == 1) {
+      throw Names.refused("the root key of " + domain.name() + " was never rotated: omit --finish");
+    }
+    return updater.apply(
+        ring -> EngineChanges.put(ring, DomainRoots.retirement(domain, version)),
+        List.of("Data keys from before the rotation then exist only in the store and its backups."),
+        "the root keys of %s before version %d are retired".formatted(domain.name(), version));
+  }
+}

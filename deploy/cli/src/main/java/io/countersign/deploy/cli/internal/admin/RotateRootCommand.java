@@ -1,0 +1,41 @@
+package io.countersign.deploy.cli.internal.admin;
+
+import io.countersign.admin.internal.servicepolicy.RootRotation;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code countersign service key rotate-root}. */
+@Command(
+    name = "rotate-root",
+    description = {
+      "Give a domain of the crypto service a new root key.",
+      "Its services seal themselves. The next unsealing encrypts the store again and rotates the derived keys.",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+final class RotateRootCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
+
+  @Option(names = "--finish", description = "Retire the earlier root keys.")
+  private boolean finish;
+
+  @Option(
+      names = "--domain",
+      paramLabel = "NAME",
+      description = "The domain, if the ring has several.")
+  private String domain = "";
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    return change.run(
+        options,
+        updater ->
+            finish ? RootRotation.finish(updater, domain) : RootRotation.begin(updater, domain));
+  }
+}
