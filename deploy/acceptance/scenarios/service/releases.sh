@@ -80,6 +80,17 @@ cp intact "$pieces"
 says 0 'resuming at 1048576' cs release fetch pump "${first[@]}" --delivery delivery
 must cmp pump-1.0.bundle pump.bundle
 
-for entry in release-published delivery-written '"suite":"authenticated-dh"' link-certificate; do
+# Both sets of link keys serve until the rotation is finished.
+cp trust.jwks new.jwks
+must cs service key rotate-link
+must cs release trust-service new.jwks
+says 1 differ cmp trust.jwks new.jwks
+fetch_with() { cs release fetch pump --from "$url" --trust "$1.jwks" --key P-1.key --cert P-1.pem --into online "${@:2}"; }
+for file in trust new; do must fetch_with $file --suite x509-two-way; done
+must cs service key rotate-link --finish
+says 3 'another recipient' fetch_with trust
+must fetch_with new
+
+for entry in link-keys-rotated release-published delivery-written '"suite":"authenticated-dh"' link-certificate; do
   grep -rqF "$entry" "$nodes/service/log" || fail "the audit log lacks $entry"
 done

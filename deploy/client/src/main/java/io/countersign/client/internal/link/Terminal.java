@@ -79,7 +79,7 @@ public final class Terminal {
     if (!product.matches("[a-z0-9-]{1,64}")) {
       throw new IllegalArgumentException("a product's name has only a-z, 0-9 and '-'");
     }
-    String path = EXCHANGE + product + "/" + suite;
+    String path = EXCHANGE + product + "/" + suite + "?keys=" + service.id();
     return ask(message -> Http.post(url, path, message), product, suite, byTicket);
   }
 

@@ -34,6 +34,9 @@ public final class ReleaseActs {
   /** A terminal's certificate in DER, followed by those of its issuers. */
   public record Recipient(String product, List<Octets> chain) {}
 
+  /** The start or the end of a rotation of the link keys. */
+  public record Rotation(boolean finish) {}
+
   public record Sealed(String jwe) {}
 
   /** The public link keys, each a JWK as JSON text. */
@@ -52,6 +55,10 @@ public final class ReleaseActs {
   List<WebRoute> routes(Gate gate) {
     return List.of(
         gate.publishers("link-keys", Map.class, (by, nothing) -> keys(by)),
+        gate.post(
+            Act.ROTATE_LINK,
+            (by, call) ->
+                rotate(Caller.named(by.name()), Gate.body(call, Rotation.class).finish())),
         gate.publishers("prepare", Release.class, this::prepare),
         gate.publishers("publish", Release.class, this::publish),
         gate.publishers("deliver", Recipient.class, this::deliver));
@@ -62,8 +69,26 @@ public final class ReleaseActs {
         unsealed -> {
           Storage rows = unsealed.keys().rows(Catalogue.OWNER);
           LinkKeys.provide(rows, RSA_BITS, () -> write("link-keys-created", by, Map.of()));
-          return new PublicKeys(LinkKeys.read(rows).published());
+          return newest(rows);
         });
+  }
+
+  private PublicKeys rotate(Caller by, boolean finish) {
+    return life.withKeys(
+        unsealed -> {
+          Storage rows = unsealed.keys().rows(Catalogue.OWNER);
+          Runnable logged = () -> write("link-keys-rotated", by, Map.of("finish", finish));
+          if (finish) {
+            LinkKeys.finishRotation(rows, logged);
+          } else {
+            LinkKeys.beginRotation(rows, RSA_BITS, logged);
+          }
+          return newest(rows);
+        });
+  }
+
+  private static PublicKeys newest(Storage rows) {
+    return new PublicKeys(LinkKeys.next(rows).orElseGet(() -> LinkKeys.read(rows)).published());
   }
 
   private Catalogue.Encrypted prepare(Caller by, Release release) {

@@ -53,7 +53,10 @@ record LinkRoute(LifeCycle service, Audit audit, Metrics metrics, Clock clock, R
       Catalogue catalogue =
           new Catalogue(rows, product, Catalogue.issuer(service.ring(), product), clock.instant());
       byte[] reply =
-          new Deliveries(catalogue, LinkKeys.read(rows), facts -> delivered(call, facts))
+          new Deliveries(
+                  catalogue,
+                  LinkKeys.named(rows, call.query("keys").orElse("")),
+                  facts -> delivered(call, facts))
               .answer(path[1], message, seen);
       admission.confirm();
       return reply;

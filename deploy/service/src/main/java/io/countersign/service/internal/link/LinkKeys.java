@@ -16,6 +16,7 @@ import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.storage.Storage;
 import java.text.ParseException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The keys of a domain's link, each for one use. They are read for each call, so that none outlasts
@@ -23,6 +24,7 @@ import java.util.List;
  */
 public final class LinkKeys {
   private static final String ROW = "keys";
+  private static final String AFTER = "keys-after/";
 
   private final List<JWK> keys;
 
@@ -32,7 +34,11 @@ public final class LinkKeys {
 
   /** Creates the keys unless they exist, and runs {@code audit} before it stores them. */
   public static void provide(Storage rows, int rsaBits, Runnable audit) {
-    if (rows.get(ROW).isPresent()) {
+    provide(rows, ROW, rsaBits, audit);
+  }
+
+  private static void provide(Storage rows, String name, int rsaBits, Runnable audit) {
+    if (rows.get(name).isPresent()) {
       return;
     }
     try {
@@ -46,21 +52,61 @@ public final class LinkKeys {
               rsa.keyUse(KeyUse.SIGNATURE).keyIDFromThumbprint(true).generate(),
               rsa.keyUse(KeyUse.ENCRYPTION).keyIDFromThumbprint(true).generate());
       audit.run();
-      rows.put(ROW, 0, new JWKSet(keys).toString(false).getBytes(UTF_8));
+      rows.put(name, 0, new JWKSet(keys).toString(false).getBytes(UTF_8));
     } catch (JOSEException e) {
       throw new IllegalStateException("this Java runtime cannot generate the link keys", e);
     }
   }
 
+  /** Creates the next keys unless they exist. Both sets then serve. */
+  public static void beginRotation(Storage rows, int rsaBits, Runnable audit) {
+    provide(rows, read(rows).successor(), rsaBits, audit);
+  }
+
+  /** Replaces the current keys with the next, if there are any. */
+  public static void finishRotation(Storage rows, Runnable audit) {
+    Storage.Row current = current(rows);
+    String name = parse(current).successor();
+    Optional<Storage.Row> next = rows.get(name);
+    if (next.isPresent()) {
+      audit.run();
+      // The latest such row stays, since its name shows whether a backup has these keys.
+      for (Storage.Row old : rows.list(AFTER)) {
+        if (old.value().equals(current.value())) {
+          rows.delete(old.name(), old.version());
+        }
+      }
+      if (!rows.put(ROW, current.version(), next.get().value().toByteArray())) {
+        throw new ServiceException(503, "busy", "the link keys have just changed: try again");
+      }
+    }
+  }
+
   public static LinkKeys read(Storage rows) {
-    Storage.Row row =
-        rows.get(ROW)
-            .orElseThrow(
-                () ->
-                    new ServiceException(
-                        409,
-                        "no-link-keys",
-                        "the service has no link keys yet: run 'countersign release trust-service'"));
+    return parse(current(rows));
+  }
+
+  /** Returns the keys of an unfinished rotation. */
+  public static Optional<LinkKeys> next(Storage rows) {
+    return rows.get(read(rows).successor()).map(LinkKeys::parse);
+  }
+
+  /** Returns the next keys if a terminal names them by their id, and otherwise the current ones. */
+  public static LinkKeys named(Storage rows, String id) {
+    return next(rows).filter(next -> next.jose().getKeyID().equals(id)).orElseGet(() -> read(rows));
+  }
+
+  private static Storage.Row current(Storage rows) {
+    return rows.get(ROW)
+        .orElseThrow(
+            () ->
+                new ServiceException(
+                    409,
+                    "no-link-keys",
+                    "the service has no link keys yet: run 'countersign release trust-service'"));
+  }
+
+  private static LinkKeys parse(Storage.Row row) {
     try {
       return new LinkKeys(JWKSet.parse(new String(row.value().toByteArray(), UTF_8)).getKeys());
     } catch (ParseException e) {
@@ -72,6 +118,10 @@ public final class LinkKeys {
   /** Returns the public keys, each a JWK as JSON text. */
   public List<String> published() {
     return keys.stream().map(key -> key.toPublicJWK().toJSONString()).toList();
+  }
+
+  private String successor() {
+    return AFTER + jose().getKeyID();
   }
 
   ECKey jose() {

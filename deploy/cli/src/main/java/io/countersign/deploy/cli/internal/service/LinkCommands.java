@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands that write files for terminals. */
+/** The commands for the link to terminals. */
 final class LinkCommands {
   private LinkCommands() {}
 
@@ -35,6 +35,30 @@ final class LinkCommands {
       Publisher.addLinkKeys(service, file);
       return print(
           Map.of("file", file.toString()), List.of(file + " now has the service's link keys"));
+    }
+  }
+
+  @Command(
+      name = "rotate-link",
+      description = {
+        "Make new link keys, which serve beside the old ones.",
+        "Give terminals a file from 'countersign release trust-service', and then add --finish."
+      })
+  static final class Rotate extends AdminCommand {
+    @Option(
+        names = "--finish",
+        description = "Drop the old keys. Terminals that trust them get nothing more.")
+    private boolean finish;
+
+    @Override
+    ExitCode run(OperatorClient service) throws InterruptedException {
+      return print(
+          service.post(
+              "rotate-link", new ReleaseActs.Rotation(finish), ReleaseActs.PublicKeys.class),
+          List.of(
+              finish
+                  ? "only the newest link keys serve"
+                  : "new link keys serve beside the old: hand them out with 'countersign release trust-service'"));
     }
   }
 
