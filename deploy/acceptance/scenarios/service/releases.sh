@@ -72,6 +72,15 @@ says 6 "another recipient" cs release fetch pump "${anybody[@]}" --key P-2.key -
 says 3 "not issued by a manufacturer" cs release fetch pump "${anybody[@]}" --key P-3.key --cert P-3.pem
 says 3 "does not allow the suite" cs release fetch valve "${anybody[@]}" --suite anonymous-dh
 
+# One broadcast serves terminals that never ask the service.
+must cs release deliver pump --broadcast -o for-all
+listen=(--mirror "$url/v1/mirror" --trust trust.jwks --delivery for-all)
+must cs release fetch pump "${listen[@]}" -o heard-1.bundle
+must cs release fetch pump "${listen[@]}" --key P-2.key --cert P-2.pem -o heard-2.bundle
+for n in 1 2; do holds heard-$n.bundle; done
+says 6 '' cs release fetch valve "${listen[@]}"
+says 3 'does not allow the suite' cs release deliver valve --broadcast
+
 cp "$pieces" intact
 printf changed | dd of="$pieces" bs=1 seek=1500000 conv=notrunc status=none
 says 6 "piece 1 of the package was changed" cs release fetch pump "${first[@]}" --delivery delivery

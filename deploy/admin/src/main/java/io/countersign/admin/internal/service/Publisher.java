@@ -118,6 +118,13 @@ public final class Publisher {
         "deliver", new ReleaseActs.Recipient(product, chain(to)), ReleaseActs.Sealed.class);
   }
 
+  /** Returns one delivery for all terminals. */
+  public static ReleaseActs.Sealed broadcast(OperatorClient service, String product)
+      throws InterruptedException {
+    return service.post(
+        "deliver", new ReleaseActs.Recipient(product, List.of()), ReleaseActs.Sealed.class);
+  }
+
   private static List<Octets> chain(Path to) throws IOException {
     List<Octets> chain = new ArrayList<>();
     for (X509Certificate certificate : PemIdentity.certificates(to)) {

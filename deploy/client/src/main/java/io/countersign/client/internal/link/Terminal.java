@@ -112,9 +112,18 @@ public final class Terminal {
     return byTicket ? byTicket(delivery, done.session().ticketKey()) : byLicence(delivery);
   }
 
-  /** Opens a delivery that the service wrote for this terminal earlier. */
+  /** Opens a delivery that the service wrote earlier, for this terminal or for all. */
   public Grant open(String sealed, String product) {
-    return byLicence(unseal(sealed, product));
+    return byLicence(
+        BroadcastFile.parse(sealed)
+            .map(file -> recover(file, product))
+            .orElseGet(() -> unseal(sealed, product)));
+  }
+
+  private Delivery recover(BroadcastFile file, String product) {
+    Step.Send unsent = (Step.Send) exchanger().start(Suite.BROADCAST, product, file.time());
+    Step.Done done = (Step.Done) unsent.receive(file.message().toByteArray(), file.time());
+    return Delivery.read(done.delivery()).require(product, "", clock.instant());
   }
 
   private Delivery askInJose(UnaryOperator<byte[]> channel, String product) {

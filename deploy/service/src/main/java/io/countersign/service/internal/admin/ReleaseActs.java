@@ -31,7 +31,7 @@ public final class ReleaseActs {
   /** A licence, a latest statement, or both. */
   public record Release(String product, String licence, String latest) {}
 
-  /** A terminal's certificate in DER, followed by those of its issuers. */
+  /** A terminal's certificate in DER, followed by those of its issuers; none for a broadcast. */
   public record Recipient(String product, List<Octets> chain) {}
 
   /** The start or the end of a rotation of the link keys. */

@@ -2,15 +2,19 @@ package io.countersign.service.internal.link;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.countersign.client.internal.link.BroadcastFile;
 import io.countersign.client.internal.link.Delivery;
 import io.countersign.client.internal.link.JoseSuite;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.link.LinkException;
 import io.countersign.protocol.internal.link.ReplayCache;
 import io.countersign.protocol.internal.link.Session;
+import io.countersign.protocol.internal.link.Step;
 import io.countersign.protocol.internal.link.Suite;
 import io.countersign.protocol.internal.link.SuiteServer;
+import io.countersign.protocol.internal.link.SuiteTerminal;
 import io.countersign.protocol.internal.link.TerminalCertificate;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.policy.Product;
 import java.security.SecureRandom;
@@ -50,8 +54,14 @@ public record Deliveries(Catalogue catalogue, LinkKeys keys, Consumer<Map<String
     }
   }
 
-  /** Writes a delivery that the terminal with this certificate can use later. */
+  /**
+   * Writes a delivery that the terminal with this certificate can use later; without one, any
+   * terminal.
+   */
   public String start(List<X509Certificate> chain) {
+    if (chain.isEmpty()) {
+      return broadcast();
+    }
     Product product = catalogue.product();
     product.requireSuite(JoseSuite.ID);
     try {
@@ -62,6 +72,18 @@ public record Deliveries(Catalogue catalogue, LinkKeys keys, Consumer<Map<String
     } catch (LinkException e) {
       throw refusal(e);
     }
+  }
+
+  private String broadcast() {
+    Step.Send asked =
+        (Step.Send)
+            new SuiteTerminal(
+                    keys.signing().publicKey(), keys.decrypting().publicKey(), null, RANDOM)
+                .start(Suite.BROADCAST, catalogue.product().name(), catalogue.now());
+    return new BroadcastFile(
+            catalogue.now(),
+            Octets.of(answer(Suite.BROADCAST.id(), asked.message(), new ReplayCache(1))))
+        .text();
   }
 
   private String inJose(byte[] message, ReplayCache seen) {

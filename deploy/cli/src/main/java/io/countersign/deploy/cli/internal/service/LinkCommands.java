@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.service.OperatorClient;
 import io.countersign.admin.internal.service.Publisher;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.admin.ReleaseActs;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -65,7 +67,7 @@ final class LinkCommands {
   @Command(
       name = "deliver",
       description = {
-        "Write a package's key and licence for one terminal.",
+        "Write a package's key and licence for one terminal, or for all.",
         "The terminal uses the file with 'countersign release fetch --delivery', and needs only a mirror."
       })
   static final class Deliver extends AdminCommand {
@@ -75,9 +77,13 @@ final class LinkCommands {
     @Option(
         names = "--to",
         paramLabel = "FILE",
-        required = true,
         description = "PEM file with the terminal's certificate, then those of its issuers.")
-    private Path to = Path.of("");
+    private Optional<Path> to = Optional.empty();
+
+    @Option(
+        names = "--broadcast",
+        description = "Write one file for everybody who has the trust file.")
+    private boolean broadcast;
 
     @Option(
         names = {"-o", "--output"},
@@ -87,8 +93,14 @@ final class LinkCommands {
 
     @Override
     ExitCode run(OperatorClient service) throws IOException, InterruptedException {
+      if (broadcast == to.isPresent()) {
+        throw new CommandFailure(ExitCode.LOCAL, "give either --to or --broadcast");
+      }
       OutputFile file = OutputFile.of(out, OutputFile.Existing.forced(false), List.of());
-      ReleaseActs.Sealed sealed = Publisher.deliver(service, product, to);
+      ReleaseActs.Sealed sealed =
+          to.isPresent()
+              ? Publisher.deliver(service, product, to.get())
+              : Publisher.broadcast(service, product);
       if (!(options().json() && file.isStandardOutput())) {
         file.writePrivately(Octets.of(sealed.jwe().getBytes(US_ASCII)));
       }
