@@ -11,13 +11,16 @@ import io.countersign.service.internal.node.Status;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
@@ -137,5 +140,17 @@ public final class OperatorClient {
       case 503 -> Reason.CANNOT_SUCCEED;
       default -> Reason.REMOTE;
     };
+  }
+
+  /** Lists the keys with these attributes. A service of release 0.2.0 can only list all. */
+  public Calls.Keys keys(Map<String, String> attributes) throws InterruptedException {
+    StringJoiner query = new StringJoiner("&", "find-keys?", "").setEmptyValue("keys");
+    attributes.forEach(
+        (name, value) ->
+            query.add(
+                URLEncoder.encode(name, StandardCharsets.UTF_8)
+                    + "="
+                    + URLEncoder.encode(value, StandardCharsets.UTF_8)));
+    return get(query.toString(), Calls.Keys.class);
   }
 }

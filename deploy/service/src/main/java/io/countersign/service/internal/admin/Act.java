@@ -14,6 +14,7 @@ import java.util.Set;
 enum Act {
   STATE,
   KEYS,
+  FIND_KEYS,
   ENGINES,
   POLICY,
   DUAL_CONTROL,
@@ -33,7 +34,8 @@ enum Act {
 
   Set<Role> roles() {
     return switch (this) {
-      case STATE, KEYS, ENGINES, POLICY, DUAL_CONTROL, USAGE -> EnumSet.allOf(Role.class);
+      case STATE, KEYS, FIND_KEYS, ENGINES, POLICY, DUAL_CONTROL, USAGE ->
+          EnumSet.allOf(Role.class);
       case AUDIT -> EnumSet.of(SECURITY_OFFICER, AUDITOR);
       case SEAL -> EnumSet.of(OPERATOR, ADMINISTRATOR, SECURITY_OFFICER);
       case UNSEAL, START, STOP, QUIESCE -> EnumSet.of(OPERATOR, ADMINISTRATOR);

@@ -11,6 +11,7 @@ import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.logon.Authenticator;
 import io.countersign.service.internal.node.LifeCycle;
+import io.countersign.service.internal.policy.KeyQuery;
 import io.countersign.service.internal.policy.Policy;
 import io.countersign.service.internal.policy.Role;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -99,7 +101,8 @@ public final class AdminRoutes {
   private List<WebRoute> keys(KeyActs keys) {
     Imports imports = new Imports(life::policy, keys);
     return List.of(
-        gate.get(Act.KEYS, (by, call) -> keys.list()),
+        gate.get(Act.KEYS, (by, call) -> keys.list(new KeyQuery(Map.of()))),
+        gate.get(Act.FIND_KEYS, (by, call) -> keys.list(new KeyQuery(call.query()))),
         gate.get(Act.ENGINES, (by, call) -> keys.engines()),
         gate.post(
             Act.ROTATE,

@@ -3,8 +3,10 @@ package io.countersign.service.internal.admin;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.policy.DualControl;
+import io.countersign.service.internal.policy.KeyQuery;
 import io.countersign.service.internal.policy.Policy;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** The imports of keys. An approval covers one wrapped key, as one numbered import into a label. */
@@ -25,7 +27,7 @@ final class Imports {
           "the policy has no such label: see 'countersign service policy --show'");
     }
     long earlier =
-        keys.list().keys().stream()
+        keys.list(new KeyQuery(Map.of())).keys().stream()
             .filter(key -> key.imported() && key.label().equals(given.label()))
             .count();
     // The plain hash of the file lets approvers compare it with the supplier's.

@@ -10,6 +10,7 @@ import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.Label;
 import io.countersign.service.internal.node.LifeCycle;
 import io.countersign.service.internal.ops.KeyLabels;
+import io.countersign.service.internal.policy.KeyQuery;
 import io.countersign.service.internal.policy.Policy;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
@@ -36,10 +38,13 @@ final class KeyActs {
     this.clock = clock;
   }
 
-  Calls.Keys list() {
+  Calls.Keys list(KeyQuery query) {
     Policy policy = life.policy();
+    Predicate<String> wanted = query.in(policy);
     return new Calls.Keys(
-        with(keys -> keys.search(any -> true)).stream().map(key -> shown(policy, key)).toList());
+        with(keys -> keys.search(key -> wanted.test(key.label()))).stream()
+            .map(key -> shown(policy, key))
+            .toList());
   }
 
   Calls.Engines engines() {

@@ -14,6 +14,7 @@ import io.countersign.service.internal.admin.Calls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +37,17 @@ final class LabelCommands {
     @Parameters(arity = "0..1", paramLabel = "LABEL", description = "Only this label.")
     private String label = "";
 
+    @Option(
+        names = "--where",
+        paramLabel = "NAME=VALUE",
+        description =
+            "Only keys that a rule uses so: user, group, function, base-function, from, to or type. May be repeated.")
+    private Map<String, String> attributes = new LinkedHashMap<>();
+
     @Override
     ExitCode run(OperatorClient service) throws InterruptedException {
       List<Calls.Key> keys =
-          service.get("keys", Calls.Keys.class).keys().stream()
+          service.keys(attributes).keys().stream()
               .filter(key -> label.isEmpty() || key.label().equals(label))
               .toList();
       if (keys.isEmpty()) {
