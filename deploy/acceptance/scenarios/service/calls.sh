@@ -60,3 +60,11 @@ eventually health '.state == "stopped"'
 refused 503 stopped /v1/do -H @local:demo --data @call.json
 operate start
 answers 200 /v1/openapi.json
+node_packages "$web"
+ln -s "$web/node_modules" .
+cp body openapi.json
+cp "$web"/{generated-client.js,package.json} .
+must node_modules/.bin/openapi-typescript openapi.json --output api.d.ts
+must node_modules/.bin/tsc --allowJs --checkJs --strict --noEmit --skipLibCheck --target es2023 --module preserve generated-client.js
+NODE_EXTRA_CA_CERTS=$nodes/service/service/tls.pem must node -e 'import("./generated-client.js").then((app) => app.run(...process.argv.slice(1)))' \
+  "$(url_of service)" "$(cat "$ring/client/service.password")"

@@ -409,7 +409,7 @@ class ServiceApiTest {
   void everyDescribedRouteExists() throws Exception {
     JsonNode paths = json(send(to("/v1/openapi.json"))).path("paths");
     assertThat(paths).hasSizeGreaterThan(5);
-    assertThat(paths.at("/~1v1~1link~1{product}~1{suite}/post/parameters/1/schema/enum"))
+    assertThat(paths.at("/~1v1~1link~1{product}~1{suite}/post/parameters/2/schema/enum"))
         .map(JsonNode::asText)
         .containsExactlyInAnyOrderElementsOf(Terminal.SUITES);
     Map<String, String> refusals =
