@@ -10,7 +10,7 @@ encrypts local:demo changed.jwe
 for label in base/token base/wrap-encrypt; do must cs service key rotate $label; done
 for output in "$work/first.jwe" rotated.jwe changed.jwe; do opens local:demo "$output"; done
 says 0 '^invoices  *3  *current' cs service key list
-must json '[.keys[].label] | unique == ["invoices"]' cs service key list --where user=local:demo --where function=decrypt --where base-function=encryption
+must json '[.keys[].label] | unique == ["invoices"]' cs service key list --where user=local:demo --where function=decrypt --where from=billing --where type=invoice
 for attribute in user=local:nobody base-function=mac; do must json '.keys == []' cs service key list invoices --where $attribute; done
 refused 400 bad-request '/v1/admin/find-keys?colour=red' --config "$work/operator.conf"
 

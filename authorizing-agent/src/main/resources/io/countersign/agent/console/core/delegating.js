@@ -1,6 +1,7 @@
 // Giving and revoking plain delegations, and acting for a principal or a role.
 import { enc, open, seal } from './box.js';
 import { base64, fromBase64, fromHex, hex, random, sha256 } from './bytes.js';
+import { openChannel } from './channel.js';
 import { person, requireAuthority, requireForm, roleOf, verifyCertificate } from './delegation.js';
 import { CallFailed, CheckFailed, NotAllowed, allow, check } from './errors.js';
 import { Inbox } from './inbox.js';
@@ -145,6 +146,25 @@ async function atDesk(me, principal, certificate, act, opened, options) {
 }
 
 /**
+ * Seals the call past the web server. Before record version 4, the node may be of a release that cannot open it.
+ * @param {Person} me @param {string} node @param {object} body
+ */
+async function callDesk(me, node, body) {
+  const target = '/v1/delegation/act';
+  if (me.ring.version < 4) return me.post(`/api/desk/${node}${target}`, body);
+  const channel = await openChannel({
+    ring: me.ring.genesis,
+    recipient: node,
+    agreementKey: fromHex(me.ring.party(node)?.agreement ?? ''),
+    transport: async (call) => fromBase64((await me.post(`/api/desk/${node}/v1/delegation/sealed`, { sealed: base64(call) })).sealed),
+  });
+  const answer = await channel.call({ method: 'POST', target, body: JSON.stringify(body) });
+  const result = answer.json();
+  if (answer.status !== 200) throw new CallFailed(answer.status, String(result.code), String(result.detail));
+  return result;
+}
+
+/**
  * Makes the call, and supplies the key-encrypting key, or the person's piece of it, when the node asks. Another
  * delegate's use may replace that key between question and answer.
  * @param {Person} me @param {string} node @param {string} copy @param {string} principal @param {object} call
@@ -154,7 +174,7 @@ async function supplying(me, node, copy, principal, call) {
   const context = await sha256(enc('countersign/delegated-key', fromHex(ring.genesis), node, copy));
   let key = { ephemeral: '', sealed: '' };
   for (let calls = 0; calls < 5; calls++) {
-    const { wanted: [wanted], signed, notes, missing, others } = await me.post(`/api/desk/${node}/v1/delegation/act`, { ...call, key });
+    const { wanted: [wanted], signed, notes, missing, others } = await callDesk(me, node, { ...call, key });
     if (!wanted) return { words: signed, notes, missing, others };
     const secret = await open(wanted.box, card, context);
     allow(secret, 'delegation:share',

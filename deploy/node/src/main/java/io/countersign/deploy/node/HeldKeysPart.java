@@ -4,6 +4,7 @@ import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.delegation.DelegationCalls;
 import io.countersign.agent.internal.delegation.DelegationHistory;
 import io.countersign.agent.internal.delegation.DelegationService;
+import io.countersign.agent.internal.delegation.SealedDesk;
 import io.countersign.agent.internal.held.ClearKey;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.agent.internal.held.HeldHistory;
@@ -16,6 +17,7 @@ import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.web.internal.NodeListener;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.sealed.SealedRecipient;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.NodeLog;
@@ -72,6 +74,12 @@ final class HeldKeysPart implements AutoCloseable {
           .forEach(
               (path, handler) ->
                   routes.put(path, new NodeListener.Route(DelegationCalls.MAX_BYTES, handler)));
+      SealedDesk sealed =
+          new SealedDesk(
+              new SealedRecipient(keys.ring().genesis().hex(), node, keys.agreement(), clock),
+              desk.routes());
+      routes.put(
+          SealedDesk.PATH, new NodeListener.Route(DelegationCalls.MAX_BYTES, sealed::answer));
       routes.put(
           HeldTransport.PATH, new NodeListener.Route(HeldKeyService.MAX_CALL_BYTES, service::call));
       listener =
