@@ -38,7 +38,8 @@ public final class RootRotation {
     }
     return updater.apply(
         ring -> EngineChanges.put(ring, DomainRoots.retirement(domain, version)),
-        List.of("Data keys from before the rotation then exist only in the store and its backups."),
+        List.of(
+            "Data keys from before the rotation then exist only in the store and its backups. Unseal and back up first: this cannot be undone."),
         "the root keys of %s before version %d are retired".formatted(domain.name(), version));
   }
 }

@@ -98,7 +98,7 @@ public final class KeyServer implements AutoCloseable {
       Consumer<KeyEvent> audit,
       Clock clock) {
     return open(
-        new Roots(List.of(root), () -> 1),
+        new Roots(List.of(root), () -> 1, /* askedForEarlier= */ false),
         domain,
         storage,
         settings,

@@ -199,6 +199,19 @@ final class Rollover {
     }
   }
 
+  /** Gives every stored version of the token key other bytes, which ends all tokens. */
+  void voidTokens() {
+    histories.update(
+        BaseKey.TOKEN.label().name(),
+        history -> history.with(history.versions().stream().map(this::voided).toList()));
+  }
+
+  private History.Version voided(History.Version version) {
+    try (Material key = version.type().generate()) {
+      return wrap(version, version.wrappedUnder(), key);
+    }
+  }
+
   private History.Version rewrapped(History.Version version, String under) {
     try (Material key = unwrap(version)) {
       return wrap(version, under, key);

@@ -4,6 +4,7 @@ import io.countersign.service.internal.storage.Storage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * The move of a store to the current root key, at an unsealing. Each write is atomic, and the next
@@ -17,14 +18,11 @@ record RootRollover(
     if (roots.version() == 1) {
       return;
     }
-    boolean moving = roots.isAheadOf(storage);
-    // A restored store may be under a retired version.
     for (String prefix : List.of(KeyServer.KEYS, KeyServer.STATE)) {
-      new SealedRows(
-              storage, roots.current(), moving ? roots::earlier : roots::accepted, domain, prefix)
-          .reseal();
+      new SealedRows(storage, roots.current(), roots::movable, domain, prefix).reseal();
     }
-    if (moving) {
+    if (roots.isAheadOf(storage)) {
+      rollover.voidTokens();
       histories.labels().forEach(this::rotate);
       roots.keepIn(storage, domain);
     }
@@ -33,12 +31,23 @@ record RootRollover(
   private void rotate(String name) {
     Optional<BaseKey> base = BaseKey.named(name);
     if (base.isPresent()) {
+      // An interrupted rotation has left a key that the earlier root opened.
+      if (histories.read(name).pending().isPresent()) {
+        rotate(base.get().label());
+      }
       rotate(base.get().label());
       return;
     }
-    // A rotation that was interrupted before may yield one more key of an earlier root.
-    for (Optional<Label> due = outdated(name); due.isPresent(); due = outdated(name)) {
-      rotate(due.get());
+    try {
+      for (Optional<Label> due = outdated(name); due.isPresent(); due = outdated(name)) {
+        rotate(due.get());
+      }
+    } catch (KeyException e) {
+      if (e.kind() != KeyException.Kind.DAMAGED) {
+        throw e;
+      }
+      LoggerFactory.getLogger(RootRollover.class)
+          .warn("a label is not rotated: {}", e.getMessage());
     }
   }
 
@@ -46,17 +55,18 @@ record RootRollover(
     History unused = rollover.activate(label, rollover.stage(label, BY), BY);
   }
 
-  /** Returns a label whose current key follows from an earlier root key, unless it is full. */
+  /**
+   * Returns a label whose current key could follow from the current root key and does not, unless
+   * it is full.
+   */
   private Optional<Label> outdated(String name) {
     History history = histories.read(name);
     Derivation first = new Derivation(roots.first(), domain);
     return history
         .numbered(history.current())
         .filter(key -> history.versions().size() < History.MAX_VERSIONS)
-        .filter(
-            key ->
-                roots.earlier().stream()
-                    .anyMatch(root -> first.under(root).isDerived(history.info(name, key))))
+        .filter(key -> !key.imported() && key.type().seedBytes() > 0)
+        .filter(key -> !first.under(roots.current()).isDerived(history.info(name, key)))
         .map(
             key ->
                 new Label(

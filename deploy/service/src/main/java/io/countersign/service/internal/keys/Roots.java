@@ -17,12 +17,15 @@ public final class Roots implements AutoCloseable {
 
   private final List<MasterKey> versions;
   private final IntSupplier minVersion;
+  private final boolean askedForEarlier;
 
   /**
    * @param versions 32 bytes each, from version 1; they are copied
    * @param minVersion gives the lowest version that is not retired
+   * @param askedForEarlier true if approvers gave out an earlier version for this unsealing
    */
-  public Roots(List<byte[]> versions, IntSupplier minVersion) {
+  public Roots(List<byte[]> versions, IntSupplier minVersion, boolean askedForEarlier) {
+    this.askedForEarlier = askedForEarlier;
     this.versions = versions.stream().map(bytes -> new MasterKey(bytes.clone())).toList();
     this.minVersion = minVersion;
   }
@@ -39,6 +42,9 @@ public final class Roots implements AutoCloseable {
               .map(Storage.Row::value)
               .orElse(Octets.EMPTY)
               .asBuffer();
+      if (all.hasRemaining() && all.remaining() != (version - 1) * MasterKey.LENGTH) {
+        throw KeyException.damaged("row " + EARLIER + version + " has the wrong length");
+      }
       List<byte[]> earlier = new ArrayList<>();
       while (all.hasRemaining()) {
         byte[] one = new byte[MasterKey.LENGTH];
@@ -71,6 +77,13 @@ public final class Roots implements AutoCloseable {
     return version() == 1
         ? List.of()
         : versions.subList(Math.min(minVersion.getAsInt(), version()) - 1, version() - 1);
+  }
+
+  /**
+   * Returns the versions whose rows are sealed again. A restored store may be under a retired one.
+   */
+  List<MasterKey> movable() {
+    return askedForEarlier ? earlier() : accepted();
   }
 
   /** Returns true if the store has not finished its move to the current version. */

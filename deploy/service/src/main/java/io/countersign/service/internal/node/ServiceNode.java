@@ -51,7 +51,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -266,7 +266,7 @@ public final class ServiceNode implements AutoCloseable {
     return guard::silence;
   }
 
-  private Function<List<byte[]>, Unsealed> opener(
+  private BiFunction<List<byte[]>, Boolean, Unsealed> opener(
       Storage storage,
       Audit audit,
       PolicyInForce policy,
@@ -274,10 +274,11 @@ public final class ServiceNode implements AutoCloseable {
       RingAccess access) {
     List<Engine> engines = keySettings.openEngines();
     Domain domain = new Domain(domain().name(), !domain().test());
-    return roots -> {
+    return (roots, askedForEarlier) -> {
       KeyServer server =
           KeyServer.open(
-              new Roots(roots, () -> DomainRoots.minVersion(ring.services(), domain())),
+              new Roots(
+                  roots, () -> DomainRoots.minVersion(ring.services(), domain()), askedForEarlier),
               domain,
               storage,
               keySettings,

@@ -15,8 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -24,14 +24,15 @@ import java.util.function.Supplier;
  *
  * @param prepareStore runs before the store is read
  * @param silence gives the reason why the service must stay sealed for now, if any
- * @param opener gets all versions of the root key, from 1, and must copy them
+ * @param opener gets all versions of the root key, from 1, and must copy them; and whether the ring
+ *     was asked for an earlier one
  */
 record Unsealer(
     Runnable prepareStore,
     RootKeys roots,
     RingAccess access,
     Supplier<Optional<String>> silence,
-    Function<List<byte[]>, Unsealed> opener,
+    BiFunction<List<byte[]>, Boolean, Unsealed> opener,
     Consumer<LogEntry> log) {
   private static final Duration POLL = Duration.ofSeconds(3);
   private static final long PAUSE_MILLIS = 250;
@@ -66,7 +67,7 @@ record Unsealer(
           known.add(0, unwrapping.secret().orElseThrow());
           known.addAll(0, roots.before(version, known.get(0)));
           if (known.size() == current) {
-            open(attempt, claim, unwrapping, known);
+            open(attempt, claim, unwrapping, known, version < current);
           }
         }
       }
@@ -112,7 +113,11 @@ record Unsealer(
   }
 
   private void open(
-      Stages<Unsealed>.Attempt attempt, RootKeys.Claim claim, Unwrapping done, List<byte[]> known)
+      Stages<Unsealed>.Attempt attempt,
+      RootKeys.Claim claim,
+      Unwrapping done,
+      List<byte[]> known,
+      boolean askedForEarlier)
       throws IOException {
     Optional<String> why = silence.get();
     if (why.isPresent()) {
@@ -131,6 +136,6 @@ record Unsealer(
                 done.culprits(),
                 "rootVersion",
                 (long) known.size())));
-    attempt.succeeds(opener.apply(known));
+    attempt.succeeds(opener.apply(known, askedForEarlier));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.storage.MemoryStorage;
 import io.countersign.service.internal.storage.Storage;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -23,10 +24,11 @@ class RootRolloverTest {
 
   @TempDir Path folder;
   private int minVersion = 1;
+  private boolean askedForEarlier = true;
 
   private KeyServer rotated(Storage storage, Consumer<KeyEvent> audit) {
     return KeyServer.open(
-        new Roots(List.of(TestKeys.root(), SECOND), () -> minVersion),
+        new Roots(List.of(TestKeys.root(), SECOND), () -> minVersion, askedForEarlier),
         TestKeys.DOMAIN,
         storage,
         TestKeys.SETTINGS,
@@ -87,9 +89,36 @@ class RootRolloverTest {
       assertThat(keys.rows("link").get("keys")).isPresent();
 
       minVersion = 2;
+      askedForEarlier = false;
+      assertThat(storage.delete("root/before-2", 1)).isTrue();
       rotated(storage, event -> {}).close();
       assertThat(keys.recover(LABEL, old, "")).isEmpty();
       assertThatThrownBy(() -> keys.rows("link").get("keys")).isInstanceOf(KeyException.class);
     }
+  }
+
+  @Test
+  void endsAllTokensAndPassesOverADamagedLabel() {
+    try (Storage storage = new MemoryStorage()) {
+      String unused = fill(storage);
+      storage.put("key/broken", 0, new byte[64]);
+      byte[] before = firstTokenKey(storage, TestKeys.root());
+      try (KeyServer keys = rotated(storage, event -> {})) {
+        assertThat(keys.current(LABEL, "").uid()).startsWith("invoices:2-");
+      }
+      assertThat(firstTokenKey(storage, SECOND)).isNotEqualTo(before);
+    }
+  }
+
+  private static byte[] firstTokenKey(Storage storage, byte[] sealing) {
+    Clock clock = Clock.systemUTC();
+    Histories histories =
+        new Histories(
+            new SealedRows(storage, new MasterKey(sealing), TestKeys.DOMAIN, KeyServer.KEYS),
+            clock);
+    Roots roots = new Roots(List.of(TestKeys.root()), () -> 1, false);
+    return new Rollover(histories, roots, TestKeys.DOMAIN, event -> {}, clock)
+        .unwrap(histories.read("base/token").numbered(1).orElseThrow())
+        .secret();
   }
 }
