@@ -28,7 +28,7 @@ says 0 'amber is in' cs backup amber --standby "$work/people/spare.enrol" --hot 
 says '[12]' 'hot standby of amber: .*is not running' cs doctor
 "$countersign" backup seal amber --follow -o hot >feed.log 2>&1 &
 feed=$!
-"$countersign" backup restore hot/amber.hot-standby "${cards[@]}" --when-down 3 --no-refresh --wait "$limit" >watch.log 2>&1 &
+"$countersign" backup restore hot/amber.hot-standby "${cards[@]}" --when-down 10 --no-refresh --wait "$limit" >watch.log 2>&1 &
 watch=$!
 eventually grep -q 'is current' watch.log
 must cs key refresh main --wait "$limit"

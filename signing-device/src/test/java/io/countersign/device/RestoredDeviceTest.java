@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
 class RestoredDeviceTest {
   private final Ring ring = Bench.TEST_RING.freshRing();
 
+  private String restoreId = "second";
+
   private void check(Prepare prepare) {
     ShareInventory restored =
         new ShareInventory() {
@@ -40,7 +42,7 @@ class RestoredDeviceTest {
 
           @Override
           public Optional<String> restoreId() {
-            return Optional.of("second");
+            return Optional.of(restoreId);
           }
         };
     new PrepareChecks(ring, Bench.party(1), restored, DeviceLimits.DEFAULT)
@@ -91,7 +93,7 @@ class RestoredDeviceTest {
   }
 
   @Test
-  void helpsToSignARecord() {
+  void helpsToSignARecordUnlessItWasAHotStandby() {
     SignedRequest request = Bench.TEST_RING.adminRequest(Bench.nextRecord(), Bench.NOW);
     Prepare plain =
         Bench.prepare(request, Bench.plan(request, SigningMode.PARALLEL, 1, 1, 2, 4), 1);
@@ -105,6 +107,9 @@ class RestoredDeviceTest {
             plain.approvals());
 
     assertThatCode(() -> check(record)).doesNotThrowAnyException();
+
+    restoreId = "hot-second";
+    assertThatThrownBy(() -> check(record)).hasMessageContaining("restore confirm");
   }
 
   @Test

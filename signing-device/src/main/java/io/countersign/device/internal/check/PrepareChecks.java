@@ -221,7 +221,12 @@ public final class PrepareChecks {
    */
   private void checkRestore(SigningRequest request) {
     requireNotSuperseded(ring, self.name(), holdings.restoreId());
-    if (RequestKind.of(request) != RequestKind.ADMIN || AutomaticRecord.isDeclared(ring, request)) {
+    // A coordinator's word starts a hot standby, so its device may live and sign another record.
+    boolean hot =
+        holdings.restoreId().filter(id -> id.startsWith(HotStandbys.ID_PREFIX)).isPresent();
+    if (hot
+        || RequestKind.of(request) != RequestKind.ADMIN
+        || AutomaticRecord.isDeclared(ring, request)) {
       requireListed(ring, self.name(), holdings.restoreId());
     }
   }

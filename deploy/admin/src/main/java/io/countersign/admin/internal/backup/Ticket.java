@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.HotStandbys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,14 +22,15 @@ import java.util.regex.Pattern;
 public record Ticket(String party, String copy, String id) {
   public static final String FILE = "restored";
   private static final Pattern FORM =
-      Pattern.compile("([a-z0-9-]{1,32}):((?:hot-)?[0-9a-f]{16}):([0-9a-f]{16})");
+      Pattern.compile("([a-z0-9-]{1,32}):((?:hot-)?[0-9a-f]{16}):((?:hot-)?[0-9a-f]{16})");
   private static final int ID_BYTES = 8;
   private static final int MAX_BYTES = 256;
 
   public static Ticket fresh(BackupHeader header) {
     byte[] id = new byte[ID_BYTES];
     new SecureRandom().nextBytes(id);
-    return new Ticket(header.party(), header.copy(), HexFormat.of().formatHex(id));
+    String kind = header.copy().startsWith(HotStandbys.ID_PREFIX) ? HotStandbys.ID_PREFIX : "";
+    return new Ticket(header.party(), header.copy(), kind + HexFormat.of().formatHex(id));
   }
 
   public static Ticket parse(String text) {
