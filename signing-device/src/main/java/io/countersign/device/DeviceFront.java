@@ -208,7 +208,7 @@ final class DeviceFront {
       }
     } catch (WireException e) {
       unreadable(e.check(), String.valueOf(e.getMessage()), now);
-      e.sender().ifPresent(sender -> failed(sender, now));
+      e.sender().filter(sender -> !isDevice(sender)).ifPresent(sender -> failed(sender, now));
     }
     return Behaviors.same();
   }
@@ -358,6 +358,7 @@ final class DeviceFront {
   private Behavior<Message> onAnswer(Answer answer) {
     places.freeSlot(answer.to());
     if (answer.message() instanceof DeviceProtocol.Refused refused
+        && !isDevice(answer.to())
         && isFailure(refused.refusal())) {
       setup.gate().threatened(ThreatEvent.ofRefusal(refused.refusal().check()));
       failed(answer.to(), setup.clock().instant());
