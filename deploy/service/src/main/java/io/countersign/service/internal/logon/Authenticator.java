@@ -114,7 +114,6 @@ public final class Authenticator {
 
   private Caller byIdToken(Peer peer, Credentials given, Map<String, Workload> workloads) {
     String counted = isName(given.name().substring(Workload.PREFIX.length())) ? given.name() : "?";
-    requireBudget(peer, counted);
     String failed = "";
     try {
       IdToken token = IdToken.parse(given.secret());
@@ -126,6 +125,8 @@ public final class Authenticator {
     } catch (EvidenceException e) {
       failed = e.check();
     }
+    // A signature cannot be guessed, so the failures of others never delay a valid token.
+    requireBudget(peer, counted);
     throttle.failed(peer.address(), counted, clock.instant());
     throw Failures.wrongIdToken(failed);
   }

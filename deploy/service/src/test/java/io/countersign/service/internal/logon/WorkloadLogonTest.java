@@ -93,6 +93,7 @@ class WorkloadLogonTest {
             (token, why) ->
                 assertThatThrownBy(() -> logOn("oidc:billing", token)).hasMessageContaining(why));
     assertFails("throttled", () -> logOn("oidc:billing", "text"));
+    assertThat(logOn("oidc:billing", token(ISSUER, NOW, "shop", "crypto")).token()).isNotEmpty();
   }
 
   @Test
