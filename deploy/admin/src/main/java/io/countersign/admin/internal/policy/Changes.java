@@ -63,7 +63,10 @@ public final class Changes {
   /** Returns the names of all revoked parties and approvers. */
   public static List<String> revoked(Ring ring) {
     List<String> names = new ArrayList<>();
-    ring.parties().stream().filter(Ring.Party::revoked).map(Ring.Party::name).forEach(names::add);
+    ring.record().parties().stream()
+        .filter(RingRecord.PartyEntry::revoked)
+        .map(RingRecord.PartyEntry::name)
+        .forEach(names::add);
     ring.record().agents().stream()
         .filter(RingRecord.AgentEntry::revoked)
         .map(RingRecord.AgentEntry::name)

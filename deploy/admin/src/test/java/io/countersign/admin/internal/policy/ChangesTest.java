@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.protocol.evidence.InterimCoordinator;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -58,5 +63,34 @@ class ChangesTest {
         .hasMessageContaining("is revoked");
     assertThatThrownBy(() -> Changes.revoke(ring, "nobody")).hasMessageContaining("no party");
     assertThatThrownBy(() -> Changes.deleteKey(ring, "nothing")).hasMessageContaining("no key");
+  }
+
+  @Test
+  void revokesTheOtherLostCoordinatorsUnderAnInterimOne() {
+    TestPeople people = new TestPeople(RING);
+    people.take(
+        ring, RingChange.of(ring).put(coordinator("second", 1)).put(coordinator("third", 2)));
+    RingRecord.PartyEntry interim = coordinator(TestRing.COORDINATOR, 3);
+    ring.accept(InterimCoordinator.of(ring, interim));
+    people.take(ring, RingChange.of(ring).put(interim));
+
+    for (String lost : List.of("second", "third")) {
+      assertThat(ring.interimCoordinator()).isPresent();
+      people.take(ring, Changes.revoke(ring, lost));
+    }
+    assertThat(ring.interimCoordinator()).isEmpty();
+  }
+
+  private static RingRecord.PartyEntry coordinator(String name, int port) {
+    RingRecord.PartyEntry keys = new TestResharing(RING).newDevice(name);
+    return new RingRecord.PartyEntry(
+        name,
+        "coordinator",
+        "127.0.0.1:" + port,
+        keys.identity(),
+        keys.agreement(),
+        keys.tls(),
+        "",
+        false);
   }
 }

@@ -22,7 +22,7 @@ import java.util.Optional;
 /**
  * A party's copy of the ring's configuration records: record 0, and {@code records/000001.jws} and
  * so on beside it. Each record is signed with the admin key and names its predecessor, so the
- * directory need not be trusted. Safe for concurrent use, also by several processes.
+ * records need not be trusted. Safe for concurrent use, also by several processes.
  */
 public final class RecordFiles {
   private final Path first;
