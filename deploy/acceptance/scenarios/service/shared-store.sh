@@ -48,8 +48,9 @@ for node in crypto-1 crypto-2; do lose $node; done
 # The current key of 'invoices' is imported and the token's key is random, so only a copy of the store gives them.
 node=service
 encrypts other-domain embedded.jwe
+cp "$db_password" "$nodes/service/database.password"
 cat >>"$nodes/service/node.conf" <<END
-service.database { url = "$db_url", user = countersign, password-file = "$db_password" }
+service.database { url = "$db_url", user = countersign, password-file = "database.password" }
 service.keys.move-store = true
 END
 restart_nodes service
