@@ -32,7 +32,7 @@ feed=$!
 watch=$!
 eventually grep -q 'is current' watch.log
 must cs key refresh main --wait "$limit"
-eventually grep -q "at record $(cs status --json | jq .record)$" watch.log
+eventually grep -q "at record $(cs status --format json | jq .record)$" watch.log
 soon 0 'on spare  current$' cs status
 kill $feed
 wait $feed || true

@@ -52,7 +52,7 @@ final class SealCommand implements Callable<Integer> {
     if (follow) {
       if (names.size() != 1 || !copy.isEmpty() || options.json()) {
         throw new CommandFailure(
-            ExitCode.LOCAL, "--follow goes with one device, and neither --copy nor --json");
+            ExitCode.LOCAL, "--follow goes with one device, and neither --copy nor --format json");
       }
       StandbyFeed.run(options.existing(), names.get(0), output.path(), Console::say);
       return ExitCode.DONE.code();
