@@ -1,21 +1,16 @@
 package io.countersign.deploy.doctor;
 
-import io.countersign.admin.internal.backup.StandbyReport;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.status.Margin;
 import io.countersign.coordinator.internal.status.OpenShares;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
-import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Custody;
-import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.internal.backup.CopyState;
-import io.countersign.protocol.internal.text.Causes;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -143,20 +138,5 @@ final class CustodyCheck {
                     copy.restorable() ? Verdict.NOTE : Verdict.AWAY,
                     "is %s; run 'countersign backup %s'".formatted(copy.text(), copy.party())))
         .toList();
-  }
-
-  static List<Diagnosis> hotStandbys(RingFolder folder) {
-    try {
-      return StandbyReport.failing(folder).stream()
-          .map(
-              copy ->
-                  Diagnosis.of(
-                      "hot standby of " + copy.party(),
-                      Verdict.AWAY,
-                      copy.reason().replaceAll("\\p{C}", "?")))
-          .toList();
-    } catch (IOException | EvidenceException e) {
-      return List.of(Diagnosis.wrong("hot standbys", "cannot be checked: " + Causes.of(e)));
-    }
   }
 }

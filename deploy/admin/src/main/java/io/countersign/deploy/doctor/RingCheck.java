@@ -43,7 +43,6 @@ public final class RingCheck {
       parts.add(NodeCheck.of(ring.node(node), clock));
     }
     parts.add(supervisor());
-    parts.addAll(CustodyCheck.hotStandbys(ring));
     if (ring.hasRequester()) {
       parts.add(ServiceCheck.of(ring, clock));
     }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.backup.StandbyHealth;
 import io.countersign.admin.internal.service.ServiceHealth;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -36,7 +37,9 @@ public final class DoctorCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     Diagnosis found =
         ServiceHealth.addedTo(
-            new RingCheck(options.folder(), Clock.systemUTC()).examine(), options.folder());
+            StandbyHealth.addedTo(
+                new RingCheck(options.folder(), Clock.systemUTC()).examine(), options.folder()),
+            options.folder());
     if (options.json()) {
       Console.json(found);
     } else {
