@@ -92,7 +92,10 @@ async function approveFor(principal, key, person, colleague) {
   await openRequest(person, file);
   await person.page.getByRole('link', { name: `For ${principal}` }).click();
   await person.page.locator('[aria-current=page]', { hasText: `For ${principal}` }).waitFor();
+  const calls = new Set();
+  person.page.on('request', (request) => request.url().includes('/api/desk/') && calls.add(request.url().split('/').pop()));
   await decide(person, undefined, principal);
+  assert.deepEqual([...calls], ['sealed']);
   await openRequest(colleague, file);
   await decide(colleague);
   await finish(0, 'sign', file, '--key', key, '--evidence');
