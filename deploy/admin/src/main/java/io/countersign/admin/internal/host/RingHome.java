@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The parties of one ring that are installed in a home directory.
@@ -100,8 +101,14 @@ public record RingHome(Path home, String ring, Listener listener) {
     if (process.sharesProcess()) {
       process.kill();
     } else {
-      process.alive().ifPresent(ProcessHandle::destroy);
+      process.alive().ifPresent(RingHome::end);
     }
     process.release();
+  }
+
+  /** Kills a process that outlives its SIGTERM, since it would go on with its former settings. */
+  private static void end(ProcessHandle process) {
+    process.destroy();
+    process.onExit().completeOnTimeout(process, 8, TimeUnit.SECONDS).join().destroyForcibly();
   }
 }
