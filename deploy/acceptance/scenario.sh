@@ -67,7 +67,8 @@ show_logs() {
   local log
   while read -r log; do
     { grep -aE 'WARN|ERROR|ended with' "$log" | grep -vE 'WARN +(a\.|akka\.|Cluster Node|\[outbound)' || true; } | tail -n 2 | cut -c1-300 | sed "s|^|   ${log#"$work"/}: |"
-  done < <(find "$work" \( -name node.log -o -path "$work/logs/*.log" \) -mmin -3)
+  done < <(find "$work" \( -name node.log -o -path "$work/logs/*.log" \) -mmin "-$((limit / 60 + 3))")
+  find "$work" -name supervisor.log -exec tail -n 12 {} + | sed 's/^/   supervisor: /'
 }
 
 mkdir -p "$work"/{step,logs,pids}
