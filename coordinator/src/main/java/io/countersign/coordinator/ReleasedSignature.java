@@ -3,6 +3,8 @@ package io.countersign.coordinator;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.FrostCombiner;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import java.util.function.Supplier;
@@ -30,20 +32,34 @@ public final class ReleasedSignature {
    */
   static ReleasedSignature stored(
       Ring.KeySet key, SigningRequest request, Octets octets, Supplier<ReleasedEvidence> evidence) {
-    if (!key.record().unwraps()
-        && !SignatureVerifier.verify(
-            Engines.best()::powPublic,
-            key.modulus(),
-            key.publicExponent(),
-            request.algorithm(),
-            request.dochash(),
-            octets)) {
+    if (!key.record().unwraps() && !verifies(key, request, octets, evidence)) {
       throw new IllegalStateException("the stored signature does not verify under " + key.name());
     }
     return new ReleasedSignature(octets, evidence);
   }
 
-  /** Returns the signature, which is as long as the modulus (RFC 8017). */
+  /**
+   * An ended request has dropped its message, so Ed25519 uses the challenge that was verified with
+   * it.
+   */
+  private static boolean verifies(
+      Ring.KeySet key, SigningRequest request, Octets octets, Supplier<ReleasedEvidence> evidence) {
+    return key.family(Family.FROST)
+        .map(
+            frost ->
+                FrostCombiner.answers(frost, evidence.get().file().signers().get(0).y(), octets))
+        .orElseGet(
+            () ->
+                SignatureVerifier.verify(
+                    Engines.best()::powPublic,
+                    key.modulus(),
+                    key.publicExponent(),
+                    request.algorithm(),
+                    request.dochash(),
+                    octets));
+  }
+
+  /** Returns the signature: as long as the modulus (RFC 8017), or 64 bytes for Ed25519. */
   public Octets octets() {
     return octets;
   }

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.log.Restoration;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The view of a device's shares that tells its core only which ones exist. */
-record DeviceInventory(ShareLocks locks, ShareSource shares, DeviceLog log)
+record DeviceInventory(ShareLocks locks, ShareSource shares, DeviceLog log, NonceBook nonces)
     implements ShareInventory {
   @Override
   public Optional<String> restoreId() {
@@ -58,5 +59,10 @@ record DeviceInventory(ShareLocks locks, ShareSource shares, DeviceLog log)
   @Override
   public boolean isStored(String key, PublicRecord record) {
     return shares.has(key, record);
+  }
+
+  @Override
+  public Octets commit(Octets request, HeaderHash header, Octets message) {
+    return nonces.commit(request, header, message);
   }
 }

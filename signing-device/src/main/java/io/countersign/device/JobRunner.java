@@ -41,7 +41,11 @@ final class JobRunner {
    * @param compute the executor for exponentiations
    */
   JobRunner(
-      ActorContext<CoreMessage> context, DeviceSetup setup, ShareLocks locks, Executor compute) {
+      ActorContext<CoreMessage> context,
+      DeviceSetup setup,
+      ShareLocks locks,
+      NonceBook nonces,
+      Executor compute) {
     this.context = context;
     this.setup = setup;
     this.work =
@@ -51,14 +55,15 @@ final class JobRunner {
             setup.identity(),
             setup.random(),
             setup.gate(),
-            Optional.of(locks));
+            Optional.of(locks),
+            nonces);
     this.compute = compute;
   }
 
   /** Starts a job. Its result arrives as {@link Input.Computed}. */
   void start(Job job) {
     computing++;
-    prepared &= job instanceof Job.Partial;
+    prepared &= job instanceof Job.Partial || job instanceof Job.FrostPartial;
     context.pipeToSelf(
         CompletableFuture.supplyAsync(() -> work.run(job), compute),
         (outcome, failure) ->

@@ -6,6 +6,7 @@ import io.countersign.device.internal.core.Job.Outcome;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.Contributions;
 import io.countersign.protocol.internal.unwrap.SealedPartials;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
@@ -21,6 +22,7 @@ import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -36,11 +38,19 @@ final class ShareSigner {
   private final IdentitySigner identity;
   private final SecureRandom random;
   private final Gate gate;
+  private final NonceBook nonces;
   private final Optional<ShareLocks> locks;
 
   ShareSigner(
       String device, ShareVault vault, IdentitySigner identity, SecureRandom random, Gate gate) {
-    this(device, vault, identity, random, gate, Optional.empty());
+    this(
+        device,
+        vault,
+        identity,
+        random,
+        gate,
+        Optional.empty(),
+        new NonceBook(vault.engine(), random, identity, () -> Duration.ofNanos(System.nanoTime())));
   }
 
   ShareSigner(
@@ -49,7 +59,9 @@ final class ShareSigner {
       IdentitySigner identity,
       SecureRandom random,
       Gate gate,
-      Optional<ShareLocks> locks) {
+      Optional<ShareLocks> locks,
+      NonceBook nonces) {
+    this.nonces = nonces;
     this.locks = locks;
     this.device = device;
     this.gate = gate;
@@ -103,8 +115,8 @@ final class ShareSigner {
           vault
               .held(job.keyId())
               .orElseThrow(() -> new CheckFailed("share", "no share of key " + job.keyId())));
-    } catch (RefusalException staysLocked) {
-      return new Job.Failed(staysLocked.refusal(), 0);
+    } catch (RefusalException refusing) {
+      return new Job.Failed(refusing.refusal(), 0);
     } catch (CheckFailed failed) {
       return new Job.Failed(RefusalException.of(failed), failed.culprit().orElse(0));
     }
@@ -113,6 +125,16 @@ final class ShareSigner {
   private Outcome computed(Job job, ShareVault.Held held) {
     if (job instanceof Job.Decrypt decrypt) {
       return sealedPartial(held, decrypt);
+    }
+    if (job instanceof Job.FrostPartial frost) {
+      HeaderHash header = job.header().hash();
+      Octets partial =
+          nonces.sign(frost.request(), header, frost.commitments(), held.record(), held.share());
+      return new Job.PartialMade(
+          partial,
+          sign(
+              Contributions.frostPartial(
+                  header, held.share().device(), frost.commitments(), partial)));
     }
     EncodedMessage em = held.record().encode(job.header());
     if (job instanceof NextHop next) {

@@ -182,6 +182,21 @@ public final class ShareVault implements AutoCloseable {
     }
   }
 
+  /** Writes a share of one row from inside its engine, in the same way. The caller closes it. */
+  public static void write(
+      Path folder,
+      String key,
+      String deviceSerial,
+      PublicRecord record,
+      SecretInteger share,
+      VaultKey vaultKey)
+      throws IOException {
+    ShareFiles files = new ShareFiles(folder);
+    files.createFolder();
+    files.requireAbsent(files.path(key, record, 0));
+    files.write(files.path(key, record, 0), vaultKey.seal(label(record, deviceSerial, 0), share));
+  }
+
   /**
    * Derives the key that encrypts a directory's shares, with one scrypt run.
    *

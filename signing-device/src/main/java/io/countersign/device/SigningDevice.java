@@ -82,6 +82,7 @@ public final class SigningDevice {
   private final ActorRef<DeviceFront.FromCore> front;
   private final ShareInventory inventory;
   private final ShareLocks locks;
+  private final NonceBook nonces;
   private final UnlockHandler unlocking;
   private final JobRunner jobs;
   private final ReshareRunner resharing;
@@ -105,11 +106,13 @@ public final class SigningDevice {
     ActorRef<CoreMessage> self = context.getSelf();
     LockSetup lockSetup = LockSetup.of(setup, () -> self.tell(new SharesReloaded(null)));
     this.locks = new ShareLocks(lockSetup);
-    this.inventory = new DeviceInventory(locks, setup.shares(), setup.log());
+    this.nonces =
+        new NonceBook(setup.vault().engine(), setup.random(), setup.identity(), this::monotonic);
+    this.inventory = new DeviceInventory(locks, setup.shares(), setup.log(), nonces);
     this.compute =
         context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMPUTE_DISPATCHER));
     this.unlocking = new UnlockHandler(lockSetup, locks, compute, setup.limits().approvals());
-    this.jobs = new JobRunner(context, setup, locks, compute);
+    this.jobs = new JobRunner(context, setup, locks, nonces, compute);
     this.resharing = new ReshareRunner(context, setup, locks);
     this.rehearsal = new ShareRehearsal(setup, locks, resharing.thread());
     this.records = new RecordTaker(setup.ring(), setup.records(), compute);
@@ -184,6 +187,7 @@ public final class SigningDevice {
               + " requests that are still valid");
     }
     jobs.tick();
+    nonces.expire();
     unlocking.settle();
     resharing.tick();
     return step(new Input.Tick(now(), monotonic()));
@@ -462,6 +466,7 @@ public final class SigningDevice {
   }
 
   private Behavior<CoreMessage> onStopped() {
+    nonces.close();
     close();
     return Behaviors.same();
   }

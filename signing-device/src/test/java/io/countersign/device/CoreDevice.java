@@ -10,6 +10,7 @@ import io.countersign.device.internal.core.Job;
 import io.countersign.device.internal.core.Step;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.log.EventReader;
+import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.log.LogEntry;
@@ -103,7 +104,8 @@ final class CoreDevice {
             Bench.identity(index),
             new SecureRandom(),
             Gate.ALWAYS,
-            locks);
+            locks,
+            new NonceBook(Engines.best(), new SecureRandom(), null, () -> Duration.ZERO));
   }
 
   private ShareInventory inventory(ShareVault vault) {

@@ -19,6 +19,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -294,7 +295,7 @@ class RevocationTest {
     device.ask(prepare(week, next), Voted.class);
 
     SigningRequest asked = usual.request();
-    for (SignatureAlgorithm algorithm : SignatureAlgorithm.values()) {
+    for (SignatureAlgorithm algorithm : KeyType.RSA.algorithms()) {
       if (algorithm != SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256) {
         SignedRequest otherwise = Bench.sign(with(asked, algorithm, next));
         assertRefuses(device, prepare(otherwise, next), Code.BAD_REQUEST, "content:admin");

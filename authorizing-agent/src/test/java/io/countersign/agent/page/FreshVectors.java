@@ -24,6 +24,7 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestDelegation;
@@ -199,7 +200,7 @@ final class FreshVectors {
     approve("one device", "dee", plain, TEXT);
     approve("another document", "ada", plain, TestMandates.content("release 6.6"));
     approve("a digest alone", "ada", made.byDigest(plain, -1), Octets.EMPTY);
-    for (SignatureAlgorithm algorithm : SignatureAlgorithm.values()) {
+    for (SignatureAlgorithm algorithm : KeyType.RSA.algorithms()) {
       approve(
           algorithm.label(), "ada", made.request(TEXT.toByteArray(), algorithm, "any", now), TEXT);
     }

@@ -59,7 +59,7 @@ record KeyView(
   }
 
   static String pem(Ring.KeySet key) {
-    return pem("PUBLIC KEY", key.publicKey().getEncoded());
+    return pem("PUBLIC KEY", key.verificationKey().getEncoded());
   }
 
   /** Encodes a PEM block (RFC 7468). */

@@ -72,7 +72,7 @@ final class BoardRules {
       }
       case ROSTER -> roster(next, (CeremonyMessage.Roster) message);
       case AGREED, REVEAL -> facts;
-      case DEALT ->
+      case DEALT, CONTRIBUTED ->
           facts.deal(
               board
                   .checkCache()
@@ -80,7 +80,7 @@ final class BoardRules {
                       Deal.class,
                       List.of(rosterText(), facts.deal().map(Deal::hash).orElse(""), next.text()),
                       () -> Deal.check(plan, members(), facts.deal(), next)));
-      case HOLDS -> sameDeal(next, ((CeremonyMessage.Holds) message).dealt());
+      case HOLDS -> holds(next, (CeremonyMessage.Holds) message);
       case ERASED -> erased(next, (CeremonyMessage.Erased) message);
       case PARTIALS -> partials(next, (CeremonyMessage.Partials) message);
       case SIGNED -> signed(next, (CeremonyMessage.Signed) message);
@@ -192,6 +192,17 @@ final class BoardRules {
                 lead -> lead.equals(next.from()) || board.said(Kind.ERASED, 1, lead).isPresent());
     return plan.addsKeys() && isLast
         ? same.outcome(board.deal().orElseThrow(IllegalStateException::new).outcome())
+        : same;
+  }
+
+  /**
+   * Applies a device's confirmation. If no key has a dealer, the last one is the point of no
+   * return.
+   */
+  private Facts holds(Said next, CeremonyMessage.Holds holds) {
+    Facts same = sameDeal(next, holds.dealt());
+    return plan.leads().isEmpty() && board.missing(board.stage().orElseThrow()).size() == 1
+        ? same.outcome(board.deal().orElseThrow().outcome())
         : same;
   }
 

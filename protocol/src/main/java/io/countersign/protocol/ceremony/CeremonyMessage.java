@@ -2,6 +2,7 @@ package io.countersign.protocol.ceremony;
 
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.PublicRecordEntry;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 
 /**
@@ -169,6 +170,32 @@ public sealed interface CeremonyMessage {
     public DealtKey {
       families = List.copyOf(families);
       shares = List.copyOf(shares);
+    }
+  }
+
+  /**
+   * A device publishes its parts of the keys that have no dealer.
+   *
+   * @param keys one for each such key that it is to hold, in the plan's order
+   */
+  record Contributed(int v, String ceremony, String from, String roster, List<Contribution> keys)
+      implements CeremonyMessage {
+    public Contributed {
+      requireVersion(v);
+      keys = List.copyOf(keys);
+    }
+  }
+
+  /**
+   * One device's part of an Ed25519 key.
+   *
+   * @param commitments those of its polynomial, and its proof of knowledge
+   * @param salt random, for the keys that encrypt the sub-shares
+   * @param subShares the polynomial's encrypted value for each of the key's devices, by index
+   */
+  record Contribution(Octets commitments, Octets salt, List<Octets> subShares) {
+    public Contribution {
+      subShares = List.copyOf(subShares);
     }
   }
 

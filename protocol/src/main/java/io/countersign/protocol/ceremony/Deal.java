@@ -1,14 +1,17 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.ceremony.internal.ContributionContext;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.FrostContribution;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.math.BigInteger;
@@ -21,22 +24,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The public data of the dealt keys and their encrypted shares, checked against the plan. It is
- * complete once every lead device has sent its message. Immutable.
+ * complete once every lead device and contributor has sent its message. Immutable.
  */
 public final class Deal {
+  private static final String CONTRIBUTED = "contributed/";
+
   private final Plan plan;
   private final Members members;
 
-  /** SHA-256 of the payload of each lead's message, hex. */
+  /** SHA-256 of the payload of each lead's and contributor's message, hex. */
   private final Map<String, String> hashes;
 
   private final Map<String, CeremonyMessage.DealtKey> dealt;
   private final Map<String, Map<Family, PublicRecord>> records;
 
+  /** The contributions to keys without a dealer, by key and device. */
+  private final Map<List<String>, FrostContribution> contributions;
+
   private Deal(Plan plan, Members members, Optional<Deal> before) {
+    this.contributions = new HashMap<>(before.map(deal -> deal.contributions).orElse(Map.of()));
     this.plan = plan;
     this.members = members;
     this.hashes = new HashMap<>(before.map(deal -> deal.hashes).orElse(Map.of()));
@@ -54,14 +64,56 @@ public final class Deal {
   static Deal check(Plan plan, Members members, Optional<Deal> before, Said said) {
     Deal deal = new Deal(plan, members, before);
     try {
-      deal.read(plan.dealtBy(said.from()), (CeremonyMessage.Dealt) said.message());
-      deal.hashes.put(said.from(), said.hash());
+      if (said.message() instanceof CeremonyMessage.Contributed contributed) {
+        deal.add(contributed);
+        deal.hashes.put(CONTRIBUTED + said.from(), said.hash());
+      } else {
+        deal.read(plan.dealtBy(said.from()), (CeremonyMessage.Dealt) said.message());
+        deal.hashes.put(said.from(), said.hash());
+      }
       return deal;
     } catch (EvidenceException | CheckFailed | IllegalArgumentException e) {
       throw new CeremonyException(
           new Fault("ceremony:dealt", said.from(), String.valueOf(e.getMessage())),
           List.of(said.text()));
     }
+  }
+
+  /** Verifies a device's contributions. The last one to a key gives its public data. */
+  private void add(CeremonyMessage.Contributed message) {
+    List<PlanKey> wanted = plan.contributedBy(message.from());
+    require(
+        message.keys().size() == wanted.size(), "it contributed to other keys than the plan lists");
+    for (int i = 0; i < wanted.size(); i++) {
+      PlanKey key = wanted.get(i);
+      CeremonyMessage.Contribution given = message.keys().get(i);
+      require(
+          given.subShares().size() == key.devices().size(),
+          "key " + key.name() + " needs one sub-share for each device");
+      contributions.put(
+          List.of(key.name(), message.from()),
+          FrostContribution.verified(
+              key.tOfN(),
+              key.indexOf(message.from()).orElseThrow(),
+              ContributionContext.of(message.ceremony(), message.roster(), key.name()),
+              given.commitments()));
+      List<FrostContribution> all = contributions(key);
+      if (all.size() == key.devices().size()) {
+        PublicRecord record = FrostContribution.record(key.tOfN(), all);
+        records.put(key.name(), Map.of(Family.FROST, record));
+        dealt.put(
+            key.name(),
+            new CeremonyMessage.DealtKey(
+                key.name(), List.of(PublicRecordEntry.of(record)), List.of()));
+      }
+    }
+  }
+
+  /** Returns the contributions to a key so far, in the order of its devices. */
+  public List<FrostContribution> contributions(PlanKey key) {
+    return key.devices().stream()
+        .flatMap(device -> Stream.ofNullable(contributions.get(List.of(key.name(), device))))
+        .toList();
   }
 
   private void read(List<PlanKey> wanted, CeremonyMessage.Dealt dealt) {
@@ -120,6 +172,7 @@ public final class Deal {
   public String hash() {
     Enc all = new Enc().text("countersign/ceremony-deal");
     plan.leads().forEach(lead -> all.text(hashes.getOrDefault(lead, "")));
+    plan.contributors().forEach(device -> all.text(hashes.getOrDefault(CONTRIBUTED + device, "")));
     return all.sha256().hex();
   }
 
@@ -166,7 +219,7 @@ public final class Deal {
                         members.of(name).hello().identity()))
             .toList();
     return new KeyRecord(
-        key.purposes().recordVersion(),
+        (key.hasDealer() ? KeyType.RSA : KeyType.ED25519).recordVersion(key.purposes()),
         key.name(),
         1,
         key.purpose(),

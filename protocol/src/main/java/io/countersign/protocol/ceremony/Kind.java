@@ -18,7 +18,10 @@ public enum Kind {
   INSTALLED("installed", CeremonyMessage.Installed.class),
   FINISHED("finished", CeremonyMessage.Finished.class),
   OBJECTS("objects", CeremonyMessage.Objects.class),
-  ABORTED("aborted", CeremonyMessage.Aborted.class);
+  ABORTED("aborted", CeremonyMessage.Aborted.class),
+
+  /** Comes between {@link #DEALT} and {@link #HOLDS}. */
+  CONTRIBUTED("contributed", CeremonyMessage.Contributed.class);
 
   private static final String PREFIX = "countersign-ceremony-";
   private static final String SUFFIX = "+jws";

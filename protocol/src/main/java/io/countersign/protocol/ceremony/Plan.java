@@ -355,12 +355,21 @@ public record Plan(
 
   /** All devices that deal, in the order of their first keys. */
   public List<String> leads() {
-    return keys.stream().map(this::leadOf).distinct().toList();
+    return keys.stream().filter(PlanKey::hasDealer).map(this::leadOf).distinct().toList();
   }
 
   /** The keys that a device deals. */
   public List<PlanKey> dealtBy(String device) {
-    return keys.stream().filter(key -> leadOf(key).equals(device)).toList();
+    return keys.stream().filter(key -> key.hasDealer() && leadOf(key).equals(device)).toList();
+  }
+
+  /** The keys without a dealer that a device helps to generate. */
+  public List<PlanKey> contributedBy(String device) {
+    return keys.stream().filter(key -> !key.hasDealer() && key.devices().contains(device)).toList();
+  }
+
+  List<String> contributors() {
+    return seats.stream().map(Seat::name).filter(name -> !contributedBy(name).isEmpty()).toList();
   }
 
   /** Returns the admin key, {@code swa} (system-wide authority). */

@@ -16,12 +16,12 @@ import java.util.stream.Stream;
  * A key in a ceremony plan.
  *
  * @param purpose as {@link Purposes#field}; {@code admin} for the admin key
- * @param bits the length of N: 2048, 3072 or 4096
+ * @param bits the length of N: 2048, 3072 or 4096; 256 for an Ed25519 key
  * @param threshold the number t of devices needed to sign
  * @param algorithms the allowed algorithm labels by mode ({@code parallel}, {@code serial}); a
  *     missing mode is forbidden and gets no shares
- * @param family the sharing family for parallel mode, {@code add} or {@code poly}; empty for the
- *     default
+ * @param family the sharing family for parallel mode, {@code add}, {@code poly} or, for Ed25519,
+ *     {@code frost}; empty for the default
  * @param devices the devices that get shares; the i-th has index i
  * @param quorums the number of approvers needed at each device
  * @param digestOnly as in {@link io.countersign.protocol.evidence.KeyRecord}
@@ -137,6 +137,11 @@ public record PlanKey(
 
   public Threshold tOfN() {
     return new Threshold(threshold, devices.size());
+  }
+
+  /** Returns false for an Ed25519 key, which its devices generate together. */
+  public boolean hasDealer() {
+    return !family.equals(Family.FROST.label());
   }
 
   /** Returns true if the key is imported. */

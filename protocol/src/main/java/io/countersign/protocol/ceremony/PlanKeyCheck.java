@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -52,7 +53,13 @@ final class PlanKeyCheck {
     } catch (IllegalArgumentException e) {
       problems.accept(named + e.getMessage());
     }
-    require(BITS.contains(key.bits()), named + key.bits() + " bits, want one of 2048, 3072, 4096");
+    require(
+        key.hasDealer()
+            || (key.bits() == KeyType.ED25519_BITS && !key.existed() && key.lead().isEmpty()),
+        named + "an Ed25519 key takes no bits, import or lead: its devices generate it together");
+    require(
+        !key.hasDealer() || BITS.contains(key.bits()),
+        named + key.bits() + " bits, want one of 2048, 3072, 4096");
     require(!key.algorithms().isEmpty(), named + "no signing mode");
     existing(named, key);
     require(
@@ -67,6 +74,9 @@ final class PlanKeyCheck {
     try {
       key.algorithms().forEach((mode, labels) -> mode(named, mode, labels));
       swa(named, key);
+      (key.hasDealer() ? KeyType.RSA : KeyType.ED25519)
+          .objection(key.purposes(), key.algorithms())
+          .ifPresent(why -> problems.accept(named + why));
     } catch (IllegalArgumentException e) {
       problems.accept(named + e.getMessage());
     }
@@ -85,7 +95,8 @@ final class PlanKeyCheck {
     boolean few = key.devices().size() <= PerfectHashFamily.DEVICES_MAX;
     String most = " works with at most " + PerfectHashFamily.DEVICES_MAX + " devices: ";
     require(
-        Set.of("", Family.ADD.label(), Family.POLY.label()).contains(key.family()),
+        Set.of("", Family.ADD.label(), Family.POLY.label(), Family.FROST.label())
+            .contains(key.family()),
         named + "family '" + Name.printable(key.family()) + "', want add or poly");
     require(
         few || !key.family().equals(Family.ADD.label()),

@@ -34,8 +34,13 @@ public record Stage(Kind kind, int round, List<String> speakers) {
         new Stage(
             Kind.REVEAL,
             1,
-            devices.stream().filter(name -> !leads.equals(List.of(name))).toList()));
+            devices.stream()
+                .filter(name -> !leads.isEmpty() && !leads.equals(List.of(name)))
+                .toList()));
     stages.add(new Stage(Kind.DEALT, 1, leads));
+    if (!plan.contributors().isEmpty()) {
+      stages.add(new Stage(Kind.CONTRIBUTED, 1, plan.contributors()));
+    }
     stages.add(new Stage(Kind.HOLDS, 1, holders));
     stages.add(new Stage(Kind.ERASED, 1, leads));
     // Added keys need no signing rounds: approvers authorize them afterwards with an ordinary

@@ -173,10 +173,17 @@ public final class TranscriptCheck {
                 + "; the public records fit together");
       }
     }
+    for (PlanKey key : plan.keys()) {
+      if (!key.hasDealer() && board.isOver(Kind.CONTRIBUTED, 1)) {
+        proven.add(
+            "%s (%s, Ed25519) had no dealer: it is the sum of the polynomials of %s, each with a valid proof of knowledge"
+                .formatted(key.name(), key.tOfN(), String.join(", ", key.devices())));
+      }
+    }
     if (board.isOver(Kind.HOLDS, 1)) {
       proven.add("every device signed that its shares fit the public records");
     }
-    if (board.isOver(Kind.ERASED, 1)) {
+    if (!plan.leads().isEmpty() && board.isOver(Kind.ERASED, 1)) {
       proven.add(
           String.join(" and ", plan.leads())
               + " signed that the whole keys are erased; nobody can prove that");

@@ -1,5 +1,8 @@
 package io.countersign.protocol.engine;
 
+import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+import io.countersign.protocol.thresholdrsa.SecretInteger;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -57,6 +60,27 @@ public abstract sealed class DerivedKey implements AutoCloseable
     return sealed.length < ShareFile.TAG_BYTES
         ? Optional.empty()
         : opened(checked(nonce), associatedData, sealed);
+  }
+
+  /** Encrypts an engine's secret. The nonce is constant, so this key must encrypt nothing else. */
+  public final byte[] wrap(SecretInteger secret) {
+    return SecretSealing.seal(this, new byte[ShareFile.NONCE_BYTES], new byte[1], List.of(secret));
+  }
+
+  /**
+   * Decrypts the result of {@link #wrap} into an engine; returns empty if authentication fails or
+   * the secret exceeds its bound.
+   */
+  public final Optional<SecretInteger> unwrap(byte[] wrapped, int bits, SecretArithmetic engine) {
+    try {
+      return wrapped.length == SecretSealing.sealedBytes(1, bits)
+          ? SecretSealing.open(
+                  this, new byte[ShareFile.NONCE_BYTES], new byte[1], wrapped, bits, engine)
+              .map(one -> one.get(0))
+          : Optional.empty();
+    } catch (IllegalArgumentException tooLong) {
+      return Optional.empty();
+    }
   }
 
   abstract Optional<byte[]> opened(byte[] nonce, byte[] associatedData, byte[] sealed);

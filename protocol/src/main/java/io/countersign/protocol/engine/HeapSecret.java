@@ -1,16 +1,24 @@
 package io.countersign.protocol.engine;
 
+import com.sun.jna.Memory;
+import com.sun.jna.Pointer;
+import io.countersign.protocol.internal.ed25519.GroupScalar;
+import io.countersign.protocol.internal.ed25519.Point;
+import io.countersign.protocol.internal.ed25519.Scalars;
+import io.countersign.protocol.internal.ed25519.Sodium;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 
 /**
  * A secret integer in an array on the Java heap. The array is wiped on close, but each operation
  * copies it into a BigInteger, which cannot be wiped, so erasure is not guaranteed.
  */
-final class HeapSecret implements SecretInteger {
+final class HeapSecret implements SecretInteger, GroupScalar<SecretInteger> {
   private final HeapEngine engine;
   private final int bits;
   private final byte[] bytes;
@@ -94,6 +102,52 @@ final class HeapSecret implements SecretInteger {
       throw Operands.foreign(engine.name());
     }
     return times(factor).add(second.times(otherFactor));
+  }
+
+  @Override
+  public Point timesBase() {
+    return withOperands(this, operands -> SodiumScalars.timesBase(Pointer.nativeValue(operands)));
+  }
+
+  @Override
+  public SecretInteger timesPlusReduced(BigInteger factor, SecretInteger addend) {
+    if (!(addend instanceof HeapSecret second) || !second.isOf(engine)) {
+      throw Operands.foreign(engine.name());
+    }
+    return withOperands(
+        second,
+        operands -> {
+          SodiumScalars.timesPlus(Pointer.nativeValue(operands), factor);
+          byte[] sum = new byte[Scalars.BYTES];
+          for (int i = 0; i < sum.length; i++) {
+            sum[i] = operands.getByte(sum.length - 1L - i);
+          }
+          return new HeapSecret(engine, sum, Scalars.BITS);
+        });
+  }
+
+  private <T> T withOperands(HeapSecret second, Function<Memory, T> work) {
+    if (!Sodium.isUsable()) {
+      throw new CheckFailed("share", Sodium.MISSING);
+    }
+    try (Memory operands = new Memory(2L * SodiumScalars.OPERAND)) {
+      try {
+        operands.clear();
+        writeOperand(operands.share(0, SodiumScalars.OPERAND));
+        second.writeOperand(operands.share(SodiumScalars.OPERAND, SodiumScalars.OPERAND));
+        return work.apply(operands);
+      } finally {
+        operands.clear();
+      }
+    }
+  }
+
+  private void writeOperand(Pointer operand) {
+    byte[] copy = bytes();
+    for (int i = 0; i < copy.length; i++) {
+      operand.setByte(i, copy[copy.length - 1 - i]);
+    }
+    Arrays.fill(copy, (byte) 0);
   }
 
   /** Returns a copy of the secret at its full length, which the caller wipes. */

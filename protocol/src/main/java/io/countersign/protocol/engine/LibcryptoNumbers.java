@@ -54,6 +54,8 @@ final class LibcryptoNumbers {
 
   static native long BN_lebin2bn(long bytes, int length, long number);
 
+  static native int BN_bn2lebinpad(long number, long bytes, int length);
+
   static native int BN_bn2binpad(long number, byte[] to, int length);
 
   static native int BN_bn2binpad(long number, long to, int length);

@@ -1,5 +1,9 @@
 package io.countersign.protocol.engine;
 
+import io.countersign.protocol.internal.ed25519.GroupScalar;
+import io.countersign.protocol.internal.ed25519.Point;
+import io.countersign.protocol.internal.ed25519.Scalars;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
 import java.lang.ref.Cleaner;
 import java.math.BigInteger;
@@ -12,7 +16,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * leave it. Closing waits for running computations. A secret that is never closed is erased on
  * garbage collection.
  */
-final class OpensslSecret implements SecretInteger {
+final class OpensslSecret implements SecretInteger, GroupScalar<SecretInteger> {
   private static final Cleaner CLEANER = Cleaner.create();
 
   private final OpensslEngine engine;
@@ -174,6 +178,45 @@ final class OpensslSecret implements SecretInteger {
       Libcrypto.check(
           LibcryptoNumbers.BN_add(z.address(), open().address(), product.address()), "BN_add");
       return z.publicValue();
+    } finally {
+      use.readLock().unlock();
+    }
+  }
+
+  @Override
+  public Point timesBase() {
+    try (SecureBuffer operand = new SecureBuffer(SodiumScalars.OPERAND)) {
+      writeOperand(operand.address());
+      return SodiumScalars.timesBase(operand.address());
+    }
+  }
+
+  @Override
+  public SecretInteger timesPlusReduced(BigInteger factor, SecretInteger addend) {
+    if (!(addend instanceof OpensslSecret second)) {
+      throw Operands.foreign(engine.name());
+    }
+    Bignum sum = Bignum.secure();
+    try (SecureBuffer operands = new SecureBuffer(2 * SodiumScalars.OPERAND)) {
+      writeOperand(operands.address());
+      second.writeOperand(operands.at(SodiumScalars.OPERAND));
+      SodiumScalars.timesPlus(operands.address(), factor);
+      Libcrypto.checked(
+          LibcryptoNumbers.BN_lebin2bn(operands.address(), Scalars.BYTES, sum.address()),
+          "BN_lebin2bn");
+      return new OpensslSecret(engine, sum, Scalars.BITS);
+    } catch (IllegalStateException | CheckFailed failed) {
+      sum.close();
+      throw failed;
+    }
+  }
+
+  private void writeOperand(long address) {
+    use.readLock().lock();
+    try {
+      Libcrypto.check(
+          LibcryptoNumbers.BN_bn2lebinpad(open().address(), address, SodiumScalars.OPERAND),
+          "BN_bn2lebinpad");
     } finally {
       use.readLock().unlock();
     }

@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.internal.ssh.SshCertificate;
 import java.util.Optional;
 
 /**
@@ -27,7 +28,9 @@ public enum ContentKind {
   /** A CertificationRequestInfo (RFC 2986). */
   CSR("csr"),
   /** A JWS of the type of a software licence or a latest statement. */
-  LICENCE("licence");
+  LICENCE("licence"),
+  /** The signed part of an OpenSSH certificate. */
+  SSH("ssh");
 
   private final String purpose;
 
@@ -42,6 +45,14 @@ public enum ContentKind {
 
   /** Returns the kind that the content parses as, or {@link #DOCUMENT} if none matches. */
   public static ContentKind of(byte[] content) {
+    if (SshCertificate.resembles(content)) {
+      try {
+        SshCertificate unused = SshCertificate.parse(content);
+        return SSH;
+      } catch (IllegalArgumentException malformed) {
+        return UNREADABLE;
+      }
+    }
     return Asn1Content.kind(content)
         .or(() -> JwsContent.of(content).map(JwsContent::kind))
         .orElse(DOCUMENT);
@@ -53,6 +64,9 @@ public enum ContentKind {
    * signed.
    */
   public static Optional<ContentKind> ofSigningInput(byte[] content) {
+    if (SshCertificate.resembles(content)) {
+      return Optional.of(SSH);
+    }
     return Asn1Content.signingInput(content)
         .or(() -> JwsContent.of(content).flatMap(JwsContent::signingInput));
   }

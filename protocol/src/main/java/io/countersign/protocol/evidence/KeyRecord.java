@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Enc;
@@ -19,8 +20,8 @@ import java.util.stream.Collectors;
  * includes the SHA-256 of this payload (the recordId), which binds each vote, proof and partial
  * signature to this policy. See {@link RingRecord.KeyEntry} for who signs it.
  *
- * @param v format version: 1, or 2 if {@link Purposes#recordVersion} requires it; the fields are
- *     the same
+ * @param v format version: {@link Purposes#recordVersion}, or 4 for an Ed25519 key. It is also the
+ *     lowest version of the ring's later records, so there is no 3; the fields are the same
  * @param name name of the key
  * @param version revision number of this metadata, from 1
  * @param purpose the key's purposes, as {@link Purposes#field}
@@ -51,7 +52,7 @@ public record KeyRecord(
     boolean imported) {
   public static final String TYPE = "countersign-key+jws";
   public static final int VERSION = 1;
-  static final int LATEST_VERSION = 2;
+  static final int LATEST_VERSION = 4;
   public static final int MAX_CHARS = 256 * 1024;
 
   /** Minimum quorum at any device, so that one person's card is never enough. */
@@ -85,7 +86,8 @@ public record KeyRecord(
         "version " + v + ", this program knows " + VERSION + " to " + LATEST_VERSION);
     Name.require("key", name);
     check(version >= 1, "record version must be at least 1, got " + version);
-    checkPurposes(v, purpose);
+    KeyType type = families.containsKey(Family.FROST.label()) ? KeyType.ED25519 : KeyType.RSA;
+    checkPurposes(v, purpose, type);
     int n = devices.size();
     check(threshold >= 2 && threshold <= n, "need 2 <= t <= n, got t=" + threshold + " n=" + n);
     check(!families.isEmpty(), "no sharing family");
@@ -104,6 +106,10 @@ public record KeyRecord(
     }
     check(quorums.keySet().equals(names), "quorums must name exactly the devices");
     checkModes(families.keySet(), algorithms, version > 1);
+    type.objection(Purposes.ofField(purpose), algorithms).ifPresent(why -> check(false, why));
+    check(
+        type == KeyType.RSA || (families.size() == 1 && !imported),
+        "an Ed25519 key has one family, and is never imported");
     check(
         imported || !families.containsKey(Family.PLAIN.label()),
         "family plain is for imported keys alone");
@@ -128,9 +134,9 @@ public record KeyRecord(
     return digestOnly && purposes().contains(Purposes.DOCUMENT);
   }
 
-  private static void checkPurposes(int v, String purpose) {
+  private static void checkPurposes(int v, String purpose, KeyType type) {
     try {
-      int needed = Purposes.ofField(purpose).recordVersion();
+      int needed = type.recordVersion(Purposes.ofField(purpose));
       check(v == needed, "version " + v + ", but purpose " + purpose + " has version " + needed);
     } catch (IllegalArgumentException e) {
       throw new EvidenceException("key-record", String.valueOf(e.getMessage()));

@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -40,7 +41,7 @@ public final class KeyRevision {
     return new KeyRevision(
         key,
         new KeyRecord(
-            purposes.recordVersion(),
+            KeyType.of(key).recordVersion(purposes),
             last.name(),
             last.version() + 1,
             purposes.field(),

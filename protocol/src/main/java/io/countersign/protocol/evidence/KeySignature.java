@@ -1,11 +1,9 @@
 package io.countersign.protocol.evidence;
 
-import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /** A JWS that a threshold key signs about itself: a {@link KeyRevision} or {@link OwnerConsent}. */
@@ -24,8 +22,7 @@ final class KeySignature {
   }
 
   static Jws.Unsigned unsigned(Ring.KeySet key, String type, byte[] payload) {
-    return Jws.unsigned(
-        joseName(algorithm(key.record())), type, Ring.serial(key.publicKey()), payload);
+    return Jws.unsigned(KeyType.joseName(algorithm(key.record())), type, key.serial(), payload);
   }
 
   /**
@@ -34,29 +31,11 @@ final class KeySignature {
   static void verify(Ring.KeySet key, Jws jws, String check) {
     SignatureAlgorithm algorithm = algorithm(key.record());
     jws.verify(
-        joseName(algorithm),
-        Ring.serial(key.publicKey()),
+        KeyType.joseName(algorithm),
+        key.serial(),
         (input, signature) ->
-            SignatureVerifier.verify(
-                Engines.best().publicPower(),
-                key.modulus(),
-                key.publicExponent(),
-                algorithm,
-                digest(algorithm, input),
-                Octets.of(signature)),
+            MessageVerifier.verify(
+                key.verificationKey(), algorithm, Octets.of(input), Octets.of(signature)),
         check);
-  }
-
-  private static Octets digest(SignatureAlgorithm algorithm, byte[] input) {
-    try {
-      return Octets.of(MessageDigest.getInstance(algorithm.hashAlgorithm()).digest(input));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has " + algorithm.hashAlgorithm(), e);
-    }
-  }
-
-  /** Returns the JWS algorithm name (RFC 7518, section 3.1). */
-  private static String joseName(SignatureAlgorithm algorithm) {
-    return (algorithm.isPss() ? "PS" : "RS") + algorithm.digestLength() * Byte.SIZE;
   }
 }

@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.AffectedKeys;
 import io.countersign.protocol.evidence.internal.ConsentVotes;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -120,7 +121,7 @@ public final class OwnerConsent {
   }
 
   private void requireGiven(RingView before, String hex, int version) {
-    int length = (key.modulusBits() + 7) / Byte.SIZE;
+    int length = KeyType.signatureBytes(key);
     boolean voted = version >= Versions.PROOFS;
     require(
         voted

@@ -39,7 +39,8 @@ public record Purposes(List<String> names) {
           "jws",
           "timestamp",
           UNWRAP,
-          LICENCE);
+          LICENCE,
+          "ssh");
 
   private static final List<String> OF_VERSION_1 =
       List.of(DOCUMENT, ADMIN, "x509", "crl", "cms", "jws", "timestamp");
@@ -106,6 +107,9 @@ public record Purposes(List<String> names) {
 
   /** Returns the lowest version of {@link KeyRecord} that can hold these purposes. */
   public int recordVersion() {
+    if (contains("ssh")) {
+      return KeyRecord.LATEST_VERSION;
+    }
     return names.size() == 1 && OF_VERSION_1.containsAll(names) ? 1 : 2;
   }
 

@@ -4,11 +4,15 @@ import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentityVerifier;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.internal.Roster;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import io.countersign.protocol.internal.ed25519.Point;
+import io.countersign.protocol.thresholdrsa.BigEndian;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.math.BigInteger;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
@@ -125,7 +129,7 @@ public final class Ring {
     }
 
     public int modulusBits() {
-      return modulus().bitLength();
+      return families.values().iterator().next().modulusBits();
     }
 
     public Optional<PublicRecord> family(Family family) {
@@ -158,8 +162,29 @@ public final class Ring {
       return record.devices().size();
     }
 
-    /** Returns the standard RSA public key. */
+    /** Returns the public key, RSA or Ed25519. */
+    public PublicKey verificationKey() {
+      return families.containsKey(Family.FROST)
+          ? Ed25519Keys.of(BigEndian.encode(modulus(), Point.BYTES))
+          : publicKey();
+    }
+
+    /** Returns the start of the SHA-256 of the public key, as {@link Ring#serial} does. */
+    public String serial() {
+      return Octets.of(verificationKey().getEncoded()).sha256().hex().substring(0, 32);
+    }
+
+    /**
+     * Returns the standard RSA public key.
+     *
+     * @throws EvidenceException {@code header:alg} for an Ed25519 key
+     */
     public RSAPublicKey publicKey() {
+      if (families.containsKey(Family.FROST)) {
+        throw new EvidenceException(
+            "header:alg",
+            "key " + name() + " is an Ed25519 key, and this needs an RSA key: name another");
+      }
       return RecordKeys.rsa(modulus(), publicExponent());
     }
   }

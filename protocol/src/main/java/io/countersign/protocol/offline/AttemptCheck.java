@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Contributions;
 import io.countersign.protocol.internal.unwrap.SealedPartials;
 import io.countersign.protocol.offline.EvidenceFile.Signer;
 import io.countersign.protocol.thresholdrsa.Blame;
@@ -12,6 +13,8 @@ import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
 import io.countersign.protocol.thresholdrsa.Culprit;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
+import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.FrostCombiner;
 import io.countersign.protocol.thresholdrsa.Hop;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -41,7 +45,6 @@ final class AttemptCheck {
   private final PublicRecord record;
   private final List<Signer> signers;
   private final SessionHeader header;
-  private final EncodedMessage message;
 
   /**
    * @throws EvidenceException {@code header:signers} if the key has no such device, {@code
@@ -70,7 +73,6 @@ final class AttemptCheck {
         new AttemptPlan(file.attempt(), mode, record.keyId(), record.epoch(), row, indices);
     this.header = plan.header(key, request.request(), request.id(), grantSlot);
     record.checkHeader(header);
-    this.message = record.encode(header);
   }
 
   /** Returns the devices in signing order. */
@@ -88,7 +90,7 @@ final class AttemptCheck {
           "the vote",
           "vote:signature",
           signer.vote(),
-          SignedOctets.vote(header.hash(), signer.device()));
+          party -> Contributions.isVote(key, party, header.hash(), signer.device(), signer.vote()));
     }
   }
 
@@ -101,7 +103,10 @@ final class AttemptCheck {
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code partial:length}, {@code
    *     proof:length}
    */
-  Signature signature() {
+  Signature signature(Subject document) {
+    if (record.family() == Family.FROST) {
+      return aggregated(document.content().get());
+    }
     return header.mode() == SigningMode.PARALLEL ? combined() : finished();
   }
 
@@ -120,7 +125,32 @@ final class AttemptCheck {
     return new SealedPartials(attempt, record.keyId().octets(), header.row(), parts).encode();
   }
 
+  private Signature aggregated(Optional<Octets> message) {
+    Map<Integer, Octets> commitments = new HashMap<>();
+    signers.forEach(
+        signer -> commitments.put(signer.device(), Contributions.commitment(signer.vote())));
+    Map<Integer, Octets> partials = new HashMap<>();
+    for (Signer signer : signers) {
+      require(
+          signer,
+          "the partial signature",
+          "partial:signature",
+          signer.signature(),
+          Contributions.frostPartial(header.hash(), signer.device(), commitments, signer.y()));
+      if (signer.proof().length() > 0) {
+        throw new EvidenceException("partial:proof", "a proof was added: Ed25519 has none");
+      }
+      partials.put(signer.device(), signer.y());
+    }
+    CombineResult result = FrostCombiner.combine(record, commitments, partials, message);
+    if (result instanceof CombineResult.BadPartials bad) {
+      throw wrong("partial:wrong", bad.culprits());
+    }
+    return ((CombineResult.Combined) result).signature();
+  }
+
   private Signature combined() {
+    EncodedMessage message = record.encode(header);
     List<PartialSignature> partials = new ArrayList<>();
     Map<Integer, ProofOfCorrectness> proofs = new HashMap<>();
     for (Signer signer : signers) {
@@ -164,6 +194,7 @@ final class AttemptCheck {
   }
 
   private Signature finished() {
+    EncodedMessage message = record.encode(header);
     List<Hop> hops = new ArrayList<>();
     BigInteger yIn = record.base(message);
     for (Signer signer : signers) {
@@ -211,11 +242,21 @@ final class AttemptCheck {
 
   private void require(
       Signer signer, String what, String check, Octets signature, Octets signedOctets) {
+    require(
+        signer,
+        what,
+        check,
+        signature,
+        party -> party.verify(signedOctets.toByteArray(), signature.toByteArray()));
+  }
+
+  private void require(
+      Signer signer, String what, String check, Octets signature, Predicate<Ring.Party> isSigner) {
     Ring.Party party = party(signer);
     if (signature.length() == 0) {
       throw EvidenceFile.missing(what + " of " + party.name());
     }
-    if (!party.verify(signedOctets.toByteArray(), signature.toByteArray())) {
+    if (!isSigner.test(party)) {
       throw new EvidenceException(
           check, what + " is not what the identity key of " + party.name() + " signed");
     }

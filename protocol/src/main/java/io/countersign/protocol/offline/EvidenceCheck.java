@@ -159,11 +159,10 @@ public final class EvidenceCheck {
     release.requireOf(
         request, file.attempt(), attempt.devices().stream().map(Ring.Party::name).toList());
     attempt.requireVotes();
-    Signature made = key.record().unwraps() ? null : attempt.signature();
+    Signature made = key.record().unwraps() ? null : attempt.signature(document);
     Octets result = made == null ? attempt.sealed(file.attempt()) : made.octets();
     if (signature.isPresent() && !signature.get().equals(result)) {
-      throw new EvidenceException(
-          "signature:other", "the signature is valid, but the evidence is for a different one");
+      throw new EvidenceException("signature:other", "the evidence is for a different signature");
     }
     if (!result.sha256().hex().equals(release.signature())) {
       throw new EvidenceException("log:released", "the coordinator logged another signature");

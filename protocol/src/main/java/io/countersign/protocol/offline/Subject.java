@@ -3,20 +3,30 @@ package io.countersign.protocol.offline;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The document being verified, given by its size and digests.
  *
  * @param size in bytes
  * @param digest returns its hash under an algorithm's hash function
+ * @param content returns its bytes, for an Ed25519 signature. Without them, that signature is tied
+ *     to the digest only by the statements of the t devices
  */
-public record Subject(long size, Function<SignatureAlgorithm, Octets> digest) {
+public record Subject(
+    long size, Function<SignatureAlgorithm, Octets> digest, Supplier<Optional<Octets>> content) {
+  /** Creates a document that is known only by its digests. */
+  public Subject(long size, Function<SignatureAlgorithm, Octets> digest) {
+    this(size, digest, Optional::empty);
+  }
+
   /**
    * Requires that this is the request's document.
    *
@@ -39,6 +49,9 @@ public record Subject(long size, Function<SignatureAlgorithm, Octets> digest) {
    *     key made it, {@code signature:algorithm} if it uses another algorithm than requested
    */
   void requireSigned(Ring ring, Ring.KeySet key, SignatureAlgorithm algorithm, Octets signature) {
+    if (KeyType.of(key) == KeyType.ED25519 && content.get().isEmpty()) {
+      return; // The caller compares it with the signature that the evidence yields.
+    }
     Optional<SignatureAlgorithm> found = algorithm(key, signature);
     if (found.isPresent() && found.get() != algorithm) {
       throw new EvidenceException(
@@ -51,7 +64,7 @@ public record Subject(long size, Function<SignatureAlgorithm, Octets> digest) {
     }
     Optional<Ring.KeySet> other =
         ring.keys().stream().filter(k -> algorithm(k, signature).isPresent()).findFirst();
-    if (other.isPresent() || signature.length() != (key.modulusBits() + 7) / 8) {
+    if (other.isPresent() || signature.length() != KeyType.signatureBytes(key)) {
       throw new EvidenceException(
           "signature:key",
           "the signature was made with "
@@ -64,7 +77,16 @@ public record Subject(long size, Function<SignatureAlgorithm, Octets> digest) {
   }
 
   private Optional<SignatureAlgorithm> algorithm(Ring.KeySet key, Octets signature) {
-    return Arrays.stream(SignatureAlgorithm.values())
+    if (KeyType.of(key) == KeyType.ED25519) {
+      return content
+          .get()
+          .filter(
+              message ->
+                  MessageVerifier.verify(
+                      key.verificationKey(), SignatureAlgorithm.ED25519, message, signature))
+          .map(message -> SignatureAlgorithm.ED25519);
+    }
+    return KeyType.RSA.algorithms().stream()
         .filter(
             algorithm ->
                 SignatureVerifier.verify(

@@ -26,7 +26,13 @@ public enum Family {
    * Points of one polynomial over the integers, with a public remainder, for parallel mode. A
    * resharing produces it; the dealer does not.
    */
-  POLYZ("polyz", SigningMode.PARALLEL, true);
+  POLYZ("polyz", SigningMode.PARALLEL, true),
+
+  /**
+   * Points of one polynomial modulo the order of the Ed25519 group, for FROST (RFC 9591). It has no
+   * dealer.
+   */
+  FROST("frost", SigningMode.PARALLEL, true);
 
   /** Above this many shares per device, a new key uses a polynomial instead. */
   private static final int ROWS_MAX = 64;
@@ -56,7 +62,7 @@ public enum Family {
 
   /** Returns true if each device holds one point of a polynomial, not one share per row. */
   public boolean isPolynomial() {
-    return this == POLY || this == POLYZ;
+    return this == POLY || this == POLYZ || this == FROST;
   }
 
   /** Returns the signing mode that these shares support. */
@@ -84,6 +90,6 @@ public enum Family {
       }
     }
     throw new IllegalArgumentException(
-        "unknown family " + label + ", need mult, add, plain, poly or polyz");
+        "unknown family " + label + ", need mult, add, plain, poly, polyz or frost");
   }
 }

@@ -102,9 +102,14 @@ public final class KeyShare implements AutoCloseable {
    */
   public void checkAgainst(PublicRecord record) {
     checkKey(record);
-    ValueGroup group = record.group(ModularPower.JAVA);
+
     for (int row = 0; row < rows.size(); row++) {
-      BigInteger value = group.reduce(rows.get(row).pow(record.v(), record.modulus()));
+      BigInteger value =
+          family == Family.FROST
+              ? SecretScalars.of(rows.get(row)).timesBase().number()
+              : record
+                  .group(ModularPower.JAVA)
+                  .reduce(rows.get(row).pow(record.v(), record.modulus()));
       if (!value.equals(record.verificationValue(row, device))) {
         throw new CheckFailed(
             "share:value",

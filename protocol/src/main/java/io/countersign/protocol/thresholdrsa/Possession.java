@@ -1,5 +1,6 @@
 package io.countersign.protocol.thresholdrsa;
 
+import io.countersign.protocol.internal.ed25519.KnowledgeProof;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -24,6 +25,10 @@ public final class Possession {
   public static Octets prove(
       PublicRecord record, KeyShare share, Octets challenge, SecretArithmetic engine) {
     share.checkKey(record);
+    if (record.family() == Family.FROST) {
+      return SecretScalars.prove(
+          share.secret(0), share.device(), context(record, challenge), engine);
+    }
     ValueGroup group = record.group(engine.publicPower());
     ByteBuffer proofs = ByteBuffer.allocate(share.size() * rowBytes(record));
     for (int row = 0; row < share.size(); row++) {
@@ -41,6 +46,16 @@ public final class Possession {
    */
   public static void verify(
       PublicRecord record, int device, Octets challenge, Octets proofs, ModularPower power) {
+    if (record.family() == Family.FROST) {
+      if (!new KnowledgeProof(
+              device,
+              FrostRecords.publicShare(record, device),
+              context(record, challenge).toByteArray())
+          .holds(proofs.toByteArray())) {
+        throw new CheckFailed("proof:challenge", "the proof does not hold for this public share");
+      }
+      return;
+    }
     int each = rowBytes(record);
     int rows = record.phf().size();
     if (proofs.length() != rows * each) {
@@ -73,5 +88,13 @@ public final class Possession {
   private static int rowBytes(PublicRecord record) {
     return ProofOfCorrectness.CHALLENGE_OCTETS
         + ProofOfCorrectness.responseOctets(record.shareBits());
+  }
+
+  private static Octets context(PublicRecord record, Octets challenge) {
+    return new Enc()
+        .text("countersign/possession")
+        .octets(record.keyId().octets())
+        .octets(challenge)
+        .sha256();
   }
 }

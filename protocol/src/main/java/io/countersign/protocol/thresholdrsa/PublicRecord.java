@@ -1,5 +1,6 @@
 package io.countersign.protocol.thresholdrsa;
 
+import io.countersign.protocol.internal.ed25519.Point;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
@@ -79,8 +80,12 @@ public final class PublicRecord {
     this.phf = phf;
     this.pub = List.copyOf(pub);
     this.dealChain = dealChain;
-    RecordCheck.sizes(
-        modulus, publicExponent, threshold, v, this.verificationValues, phf, this.pub, dealChain);
+    if (family == Family.FROST) {
+      FrostRecords.checkSizes(this);
+    } else {
+      RecordCheck.sizes(
+          modulus, publicExponent, threshold, v, this.verificationValues, phf, this.pub, dealChain);
+    }
   }
 
   /** Returns the sharing scheme. */
@@ -88,7 +93,10 @@ public final class PublicRecord {
     return family;
   }
 
-  /** The modulus N. */
+  /**
+   * The modulus N. For {@link Family#FROST} it is the encoded public key, which identifies the key
+   * in the same way.
+   */
   public BigInteger modulus() {
     return modulus;
   }
@@ -226,12 +234,12 @@ public final class PublicRecord {
 
   /** Returns k, the length in bytes of N, of a group element and of a signature. */
   public int modulusOctets() {
-    return (modulus.bitLength() + 7) / 8;
+    return (modulusBits() + 7) / 8;
   }
 
   /** Returns the length of N in bits. */
   public int modulusBits() {
-    return modulus.bitLength();
+    return family == Family.FROST ? Point.BYTES * Byte.SIZE : modulus.bitLength();
   }
 
   /**
@@ -256,7 +264,11 @@ public final class PublicRecord {
 
   /** As {@link #check()}, with a faster exponentiation. */
   public void check(ModularPower power) {
-    RecordCheck.numbers(this, group(power));
+    if (family == Family.FROST) {
+      FrostRecords.check(this);
+    } else {
+      RecordCheck.numbers(this, group(power));
+    }
   }
 
   /**
@@ -266,7 +278,9 @@ public final class PublicRecord {
    * @throws CheckFailed {@code record}
    */
   public void checkSizes() {
-    RecordCheck.policy(this);
+    if (family != Family.FROST) {
+      RecordCheck.policy(this);
+    }
   }
 
   /**

@@ -72,6 +72,7 @@ final class RecordCheck {
       case ADD, PLAIN -> checkSums(record, group);
       case MULT -> checkChain(record, group);
       case POLY, POLYZ -> PolynomialCheck.check(record, group);
+      case FROST -> FrostRecords.check(record);
     }
   }
 
@@ -86,6 +87,7 @@ final class RecordCheck {
       }
       case ADD, PLAIN -> dealtConstants(record);
       case POLYZ -> polynomialConstants(record);
+      case FROST -> throw new IllegalArgumentException("not an RSA key");
     }
     BigInteger e = BigInteger.valueOf(record.publicExponent());
     require(record.delta().shiftLeft(1).gcd(e).equals(BigInteger.ONE), "e has a factor up to n");

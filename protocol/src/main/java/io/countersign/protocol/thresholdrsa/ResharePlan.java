@@ -1,5 +1,6 @@
 package io.countersign.protocol.thresholdrsa;
 
+import io.countersign.protocol.internal.ed25519.Scalars;
 import java.math.BigInteger;
 import java.util.List;
 
@@ -34,17 +35,18 @@ public final class ResharePlan {
     this.row = row;
     this.family = family;
     this.epoch = epoch;
-    this.lagrange =
-        sources.stream()
-            .map(
-                source ->
-                    old.family().isPolynomial()
-                        ? Interpolation.lagrange(old.delta(), sources, source)
-                        : BigInteger.ONE)
-            .toList();
+    this.lagrange = sources.stream().map(source -> lagrange(old, sources, source)).toList();
     BigInteger weights =
         lagrange.stream().map(BigInteger::abs).reduce(BigInteger.ZERO, BigInteger::add);
     this.sizes = sizesOf(old, family, to, weights);
+  }
+
+  private static BigInteger lagrange(PublicRecord old, List<Integer> sources, int source) {
+    return switch (old.family()) {
+      case ADD, PLAIN, MULT -> BigInteger.ONE;
+      case POLY, POLYZ -> Interpolation.lagrange(old.delta(), sources, source);
+      case FROST -> Scalars.lagrange(sources, source);
+    };
   }
 
   /**
@@ -70,7 +72,7 @@ public final class ResharePlan {
   public static Family targetFamily(Family old, Threshold to) {
     return switch (old) {
       case ADD -> Family.forParallel(to) == Family.ADD ? Family.ADD : Family.POLYZ;
-      case PLAIN -> Family.PLAIN;
+      case PLAIN, FROST -> old;
       case POLY, POLYZ -> Family.POLYZ;
       case MULT -> throw refused("multiplicative shares cannot be reshared");
     };
@@ -104,7 +106,9 @@ public final class ResharePlan {
             && next.dBits() <= most.dBits()
             && next.shareBits() - next.dBits() == least.shareBits() - least.dBits(),
         "the lengths of the new sharing do not follow from the old one");
-    RecordCheck.constants(next);
+    if (next.family() != Family.FROST) {
+      RecordCheck.constants(next);
+    }
   }
 
   /**
@@ -269,7 +273,7 @@ public final class ResharePlan {
   }
 
   int remainderBytes() {
-    return remainderBits() / Byte.SIZE + 1;
+    return family == Family.FROST ? 1 : remainderBits() / Byte.SIZE + 1;
   }
 
   @Override

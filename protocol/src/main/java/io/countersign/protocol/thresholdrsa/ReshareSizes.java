@@ -35,6 +35,9 @@ record ReshareSizes(
    * @param weights the sum of the sources' |L_i|; used only if a polynomial changes its Delta
    */
   static ReshareSizes of(PublicRecord old, Family family, Threshold target, BigInteger weights) {
+    if (family == Family.FROST) {
+      return FrostResharing.SIZES;
+    }
     int oldT = old.threshold().t();
     if (!family.isPolynomial()) {
       int random = old.dBits() + HIDING_BITS;

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The arithmetic of one run of a resharing, by Rabin's public remainders. Each source splits its
@@ -22,14 +23,20 @@ public final class Resharing {
   private final ResharePlan plan;
   private final PublicRecord old;
   private final SecretArithmetic engine;
-  private final ValueGroup group;
+
+  /** Present for an Ed25519 key. */
+  private final @Nullable FrostResharing frost;
 
   /** Binds a plan to the engine that holds the secrets and computes the public powers. */
   public Resharing(ResharePlan plan, SecretArithmetic engine) {
     this.plan = plan;
     this.old = plan.old();
     this.engine = engine;
-    this.group = old.group(engine.publicPower());
+    this.frost = old.family() == Family.FROST ? new FrostResharing(plan) : null;
+  }
+
+  private ValueGroup group() {
+    return old.group(engine.publicPower());
   }
 
   /**
@@ -41,6 +48,10 @@ public final class Resharing {
    *     its device is no source, {@code reshare:sum} after a computation fault
    */
   public SubShares deal(KeyShare share) {
+    if (frost != null) {
+      share.checkKey(old);
+      return deal(share, frost.polynomial(share, engine));
+    }
     SecretInteger secret = share.secret(0);
     Enc purpose = new Enc().text("countersign/reshare-part").octets(plan.digest());
     return deal(
@@ -59,7 +70,10 @@ public final class Resharing {
     boolean dealt = false;
     try {
       share.checkKey(old);
-      SubShares subShares = new SubShares(plan, share, parts, group);
+      SubShares subShares =
+          frost != null
+              ? new SubShares(plan, share.device(), parts)
+              : new SubShares(plan, share, parts, group());
       check(subShares.dealing());
       dealt = true;
       return subShares;
@@ -78,18 +92,22 @@ public final class Resharing {
    *     blaming the source; {@code reshare:plan} if the device is no source
    */
   public void check(ReshareDealing dealing) {
+    if (frost != null) {
+      frost.check(dealing);
+      return;
+    }
     int source = dealing.source();
     BigInteger weight = plan.weight(source);
     checkRanges(dealing);
-    BigInteger share = group.pow(old.verificationValue(plan.row(), source), weight);
+    BigInteger share = group().pow(old.verificationValue(plan.row(), source), weight);
     for (int row = 0; row < plan.phf().size(); row++) {
       List<BigInteger> commitments = dealing.commitments().get(row);
       BigInteger dealt =
           plan.family().isPolynomial()
               ? commitments.get(0)
-              : commitments.stream().reduce(BigInteger.ONE, group::multiply);
-      BigInteger remainder = group.pow(old.v(), dealing.remainders().get(row));
-      if (!group.multiply(remainder, group.pow(dealt, plan.divisor())).equals(share)) {
+              : commitments.stream().reduce(BigInteger.ONE, group()::multiply);
+      BigInteger remainder = group().pow(old.v(), dealing.remainders().get(row));
+      if (!group().multiply(remainder, group().pow(dealt, plan.divisor())).equals(share)) {
         throw new CheckFailed(
             "reshare:sum", "row " + row + " does not add up to the source's share", source);
       }
@@ -110,7 +128,7 @@ public final class Resharing {
       throw new CheckFailed(
           "reshare:range", "a remainder exceeds " + bits + " bits", dealing.source());
     }
-    if (!dealing.commitments().stream().flatMap(List::stream).allMatch(group::contains)) {
+    if (!dealing.commitments().stream().flatMap(List::stream).allMatch(group()::contains)) {
       throw new CheckFailed(
           "reshare:range", "a commitment is outside of its group", dealing.source());
     }
@@ -132,8 +150,11 @@ public final class Resharing {
           dealing.source());
     }
     for (int row = 0; row < plan.phf().size(); row++) {
-      BigInteger committed = valueOf(dealing.commitments().get(row), plan.phf().part(row, target));
-      if (!isPower(committed, subShares.get(row))) {
+      if (frost != null
+          ? !frost.isSubShare(dealing, target, subShares.get(row))
+          : !isPower(
+              valueOf(dealing.commitments().get(row), plan.phf().part(row, target)),
+              subShares.get(row))) {
         throw new CheckFailed(
             "reshare:share",
             "the sub-share of row %d for device %d does not match its commitment"
@@ -145,7 +166,7 @@ public final class Resharing {
 
   private boolean isPower(BigInteger committed, SecretInteger subShare) {
     try {
-      return group.reduce(subShare.powFixed(old.v(), group.modulus())).equals(committed);
+      return group().reduce(subShare.powFixed(old.v(), group().modulus())).equals(committed);
     } catch (IllegalArgumentException zero) {
       // Engines refuse the exponent 0, which no honest source sends.
       return false;
@@ -160,7 +181,7 @@ public final class Resharing {
     BigInteger x = BigInteger.valueOf(part + 1L);
     BigInteger value = BigInteger.ONE;
     for (int c = commitments.size() - 1; c >= 0; c--) {
-      value = group.multiply(group.pow(value, x), commitments.get(c));
+      value = group().multiply(group().pow(value, x), commitments.get(c));
     }
     return value;
   }
@@ -177,6 +198,9 @@ public final class Resharing {
       throw new CheckFailed(
           "reshare:plan", "need one dealing of each of " + plan.sources() + ", got " + sources);
     }
+    if (frost != null) {
+      return frost.record(dealings);
+    }
     List<BigInteger> pub = new ArrayList<>();
     List<List<BigInteger>> values = new ArrayList<>();
     for (int row = 0; row < plan.phf().size(); row++) {
@@ -188,7 +212,7 @@ public final class Resharing {
       for (int c = 0; c < plan.threshold().t(); c++) {
         BigInteger product = BigInteger.ONE;
         for (ReshareDealing dealing : dealings) {
-          product = group.multiply(product, dealing.commitments().get(row).get(c));
+          product = group().multiply(product, dealing.commitments().get(row).get(c));
         }
         products.add(product);
       }
@@ -198,7 +222,7 @@ public final class Resharing {
           IntStream.range(0, plan.phf().parts()).mapToObj(p -> valueOf(products, p)).toList());
     }
     PublicRecord record = assemble(values, pub);
-    RecordCheck.numbers(record, group);
+    RecordCheck.numbers(record, group());
     return record;
   }
 
@@ -239,11 +263,7 @@ public final class Resharing {
     SecretList share =
         SecretList.generate(
             plan.phf().size(),
-            row ->
-                SubShares.evaluate(
-                    subShares.stream().map(received -> received.get(row)).toList(),
-                    BigInteger.ONE,
-                    plan.shareBits()));
+            row -> sum(subShares.stream().map(received -> received.get(row)).toList()));
     try {
       KeyShare.of(record, target, share.secrets()).checkAgainst(record);
       return share;
@@ -251,6 +271,12 @@ public final class Resharing {
       share.close();
       throw wrong;
     }
+  }
+
+  private SecretInteger sum(List<SecretInteger> terms) {
+    return frost != null
+        ? SecretScalars.evaluate(terms, 1)
+        : SubShares.evaluate(terms, BigInteger.ONE, plan.shareBits());
   }
 
   static void checkTarget(ResharePlan plan, int target) {

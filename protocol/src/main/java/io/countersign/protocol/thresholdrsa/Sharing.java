@@ -22,6 +22,7 @@ final class Sharing {
       case ADD, PLAIN -> sum(d, lambda, threshold.t(), random);
       case MULT -> product(d, lambda, threshold.t(), random);
       case POLY -> polynomial(d, lambda.shiftRight(1), threshold, random);
+      case FROST -> throw new IllegalArgumentException("frost shares have no dealer");
       case POLYZ -> throw new IllegalArgumentException("only a resharing makes polyz shares");
     };
   }

@@ -2,10 +2,11 @@ package io.countersign.protocol.thresholdrsa;
 
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
- * A verified RSA signature. The only way to obtain an instance is to pass verification under the
- * public key (I4). Its bytes are those that the undivided key would have produced.
+ * A verified signature. The only way to obtain an instance is to pass verification under the public
+ * key (I4). For RSA, its bytes are those that the undivided key would have produced.
  */
 public final class Signature {
   private final SignatureAlgorithm algorithm;
@@ -31,12 +32,19 @@ public final class Signature {
     return Optional.of(new Signature(em.algorithm(), Octets.of(BigEndian.encode(s, k))));
   }
 
+  /** Returns an Ed25519 signature if it passes the verifier. */
+  static Optional<Signature> ifVerifies(byte[] octets, Predicate<byte[]> verifier) {
+    return Optional.of(octets)
+        .filter(verifier)
+        .map(valid -> new Signature(SignatureAlgorithm.ED25519, Octets.of(valid)));
+  }
+
   /** Returns the signature algorithm. */
   public SignatureAlgorithm algorithm() {
     return algorithm;
   }
 
-  /** Returns the signature, as long as the modulus (RFC 8017). */
+  /** Returns the signature, as long as the modulus (RFC 8017) or of 64 bytes. */
   public Octets octets() {
     return octets;
   }

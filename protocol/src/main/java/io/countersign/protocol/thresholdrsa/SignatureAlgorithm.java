@@ -3,8 +3,8 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * The supported signature schemes of RFC 8017. PSS uses MGF1 with the same hash, a salt exactly as
- * long as the hash, and trailer 0xbc.
+ * The supported signature schemes: those of RFC 8017, and Ed25519. PSS uses MGF1 with the same
+ * hash, a salt exactly as long as the hash, and trailer 0xbc.
  */
 public enum SignatureAlgorithm {
   RSASSA_PKCS1_V1_5_SHA256("RSASSA-PKCS1-v1_5-SHA256", "SHA-256", 32, false),
@@ -12,7 +12,12 @@ public enum SignatureAlgorithm {
   RSASSA_PKCS1_V1_5_SHA512("RSASSA-PKCS1-v1_5-SHA512", "SHA-512", 64, false),
   RSASSA_PSS_SHA256("RSASSA-PSS-SHA256", "SHA-256", 32, true),
   RSASSA_PSS_SHA384("RSASSA-PSS-SHA384", "SHA-384", 48, true),
-  RSASSA_PSS_SHA512("RSASSA-PSS-SHA512", "SHA-512", 64, true);
+  RSASSA_PSS_SHA512("RSASSA-PSS-SHA512", "SHA-512", 64, true),
+
+  /**
+   * Pure Ed25519 (RFC 8032). It signs the message itself; the SHA-512 only names that in a request.
+   */
+  ED25519("Ed25519", "SHA-512", 64, false);
 
   private final String label;
   private final String hashAlgorithm;
@@ -78,6 +83,9 @@ public enum SignatureAlgorithm {
    * @throws IllegalArgumentException if the modulus is too short for the algorithm
    */
   public EncodedMessage encode(Octets dochash, Octets salt, BigInteger modulus) {
+    if (this == ED25519) {
+      throw new CheckFailed("header:alg", "Ed25519 is no RSA algorithm");
+    }
     if (dochash.length() != digestLength) {
       throw new CheckFailed(
           "header:document",

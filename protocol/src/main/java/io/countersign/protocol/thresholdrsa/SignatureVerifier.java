@@ -44,7 +44,9 @@ public final class SignatureVerifier {
     }
     int k = (modulus.bitLength() + 7) / 8;
     BigInteger s = BigEndian.decode(signature.toByteArray());
-    if (signature.length() != k || s.compareTo(modulus) >= 0) {
+    if (algorithm == SignatureAlgorithm.ED25519
+        || signature.length() != k
+        || s.compareTo(modulus) >= 0) {
       return false;
     }
     BigInteger m = power.pow(s, publicExponent, modulus);

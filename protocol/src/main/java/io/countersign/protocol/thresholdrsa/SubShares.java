@@ -43,6 +43,13 @@ public final class SubShares implements AutoCloseable {
     this.dealing = new ReshareDealing(share.device(), remainders, commitments);
   }
 
+  /** Takes ownership of the polynomial of a {@link FrostResharing}. */
+  SubShares(ResharePlan plan, int source, SecretList polynomial) {
+    this.plan = plan;
+    this.parts = polynomial;
+    this.dealing = FrostResharing.dealing(source, polynomial);
+  }
+
   /** Returns the public part. */
   public ReshareDealing dealing() {
     return dealing;
@@ -55,6 +62,9 @@ public final class SubShares implements AutoCloseable {
    */
   public SecretList of(int target) {
     Resharing.checkTarget(plan, target);
+    if (plan.family() == Family.FROST) {
+      return new SecretList(List.of(SecretScalars.evaluate(parts.secrets(), target)));
+    }
     return SecretList.generate(
         plan.phf().size(),
         row ->

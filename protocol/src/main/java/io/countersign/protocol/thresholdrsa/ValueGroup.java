@@ -28,6 +28,7 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
   static ValueGroup of(Family family, BigInteger modulus, ModularPower power) {
     return switch (family) {
       case ADD, MULT, POLY, POLYZ -> new SignedQuadraticResidues(modulus, power);
+      case FROST -> throw new CheckFailed("header:alg", "an Ed25519 key has no RSA operations");
       case PLAIN -> new UnitsModuloN(modulus, power);
     };
   }

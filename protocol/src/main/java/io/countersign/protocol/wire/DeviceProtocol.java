@@ -82,7 +82,8 @@ public sealed interface DeviceProtocol extends WireMessage {
    * A device's irrevocable vote to sign this document with this key and algorithm.
    *
    * @param device index in the key
-   * @param signature identity signature over {@code Enc("countersign/vote", H, i)}
+   * @param signature identity signature over {@code Enc("countersign/vote", H, i)}; for an Ed25519
+   *     key, a signature and then the nonce commitment that it covers
    */
   record Voted(Octets request, int attempt, Octets header, int device, Octets signature)
       implements DeviceProtocol, Act {}

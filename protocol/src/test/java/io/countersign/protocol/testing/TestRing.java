@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.UncheckedRing;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.Family;
@@ -112,7 +113,7 @@ public final class TestRing {
    * @param quorum agents needed at each device
    */
   public static TestRing of(int t, int n, int cardsPerDevice, int quorum) {
-    return of(t, n, cardsPerDevice, quorum, List.of(SignatureAlgorithm.values()));
+    return of(t, n, cardsPerDevice, quorum, KeyType.RSA.algorithms());
   }
 
   /**
@@ -135,8 +136,7 @@ public final class TestRing {
    */
   public static TestRing polynomial(int t, int n) {
     try {
-      return new Builder(t, n, 2, 2, List.of(SignatureAlgorithm.values()), Set.of(Family.POLY))
-          .build();
+      return new Builder(t, n, 2, 2, KeyType.RSA.algorithms(), Set.of(Family.POLY)).build();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }
@@ -145,7 +145,7 @@ public final class TestRing {
   /** A t-of-n ring in which each device's message server is a separate node. */
   public static TestRing split(int t, int n) {
     try {
-      Builder builder = new Builder(t, n, 3, 2, List.of(SignatureAlgorithm.values()));
+      Builder builder = new Builder(t, n, 3, 2, KeyType.RSA.algorithms());
       for (int i = 1; i <= n; i++) {
         builder.party(server(i), Role.MESSAGE_SERVER);
       }
@@ -158,7 +158,7 @@ public final class TestRing {
   /** A t-of-n ring with {@code coordinator-1} to {@code coordinator-3}. */
   public static TestRing withThreeCoordinators(int t, int n) {
     try {
-      Builder builder = new Builder(t, n, 2, 2, List.of(SignatureAlgorithm.values()));
+      Builder builder = new Builder(t, n, 2, 2, KeyType.RSA.algorithms());
       builder.party("coordinator-2", Role.COORDINATOR);
       builder.party("coordinator-3", Role.COORDINATOR);
       return builder.build();
@@ -176,7 +176,7 @@ public final class TestRing {
   /** A t-of-n ring with one more device, which can sign nothing, its agent, and a guest. */
   public static TestRing withOutsider(int t, int n) {
     try {
-      Builder builder = new Builder(t, n, 2, 2, List.of(SignatureAlgorithm.values()));
+      Builder builder = new Builder(t, n, 2, 2, KeyType.RSA.algorithms());
       builder.party("vault", Role.DEVICE);
       builder.party("agents-vault", Role.AGENTS);
       builder.agent(OUTSIDER, "vault", "agents-vault", List.of());

@@ -3,13 +3,13 @@ package io.countersign.protocol.thresholdrsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.CombineResult.BadPartials;
 import io.countersign.protocol.thresholdrsa.CombineResult.Combined;
 import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * includes its seed.
  */
 class LawsTest {
-  private static final List<SignatureAlgorithm> ALGORITHMS =
-      List.copyOf(EnumSet.allOf(SignatureAlgorithm.class));
+  private static final List<SignatureAlgorithm> ALGORITHMS = KeyType.RSA.algorithms();
 
   private final PlainArithmetic engine = PlainArithmetic.constant();
 

@@ -3,6 +3,7 @@ package io.countersign.protocol.thresholdrsa;
 import static java.math.BigInteger.ONE;
 import static java.math.BigInteger.ZERO;
 
+import io.countersign.protocol.evidence.internal.KeyType;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -142,7 +143,7 @@ public final class MutatedSignatures {
   }
 
   private void mutateAnyEncoding() {
-    for (SignatureAlgorithm other : SignatureAlgorithm.values()) {
+    for (SignatureAlgorithm other : KeyType.RSA.algorithms()) {
       if (other != algorithm) {
         signed(other.label(), encode(other, message, randomBytes(other.saltLength())));
       }

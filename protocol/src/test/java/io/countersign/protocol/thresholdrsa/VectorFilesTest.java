@@ -2,6 +2,7 @@ package io.countersign.protocol.thresholdrsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.protocol.evidence.internal.KeyType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,6 +48,6 @@ class VectorFilesTest {
     assertThat(list.stream().map(SessionHeader::signers).distinct())
         .containsExactlyInAnyOrderElementsOf(vectors.record().threshold().signers());
     assertThat(list.stream().map(SessionHeader::alg).distinct())
-        .containsExactlyInAnyOrder(SignatureAlgorithm.values());
+        .containsExactlyInAnyOrderElementsOf(KeyType.RSA.algorithms());
   }
 }

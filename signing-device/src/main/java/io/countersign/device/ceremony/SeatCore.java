@@ -20,6 +20,7 @@ import java.util.Optional;
  * AGREED     asks its operator to confirm the roster, then agrees
  * REVEAL     a device encrypts its seed for each lead                    (task)
  * DEALT      a lead deals the keys                                       (task)
+ * CONTRIBUTED  a holder of an Ed25519 key sends its sub-shares           (task)
  * HOLDS      a device stores its shares, then destroys its transport key (task)
  * ERASED     a lead confirms erasing the keys, once all hold their shares
  * PARTIALS   a device signs the outputs that it computed itself          (task)

@@ -37,6 +37,10 @@ record SeatMessages(String name, Board board) {
     return new CeremonyMessage.Dealt(VERSION, id(), name, roster(), keys);
   }
 
+  CeremonyMessage contributed(List<CeremonyMessage.Contribution> keys) {
+    return new CeremonyMessage.Contributed(VERSION, id(), name, roster(), keys);
+  }
+
   CeremonyMessage holds() {
     return new CeremonyMessage.Holds(VERSION, id(), name, roster(), dealt());
   }

@@ -133,12 +133,20 @@ public final class SeatWorker {
           switch (task.kind()) {
             case REVEAL -> reveal(messages);
             case DEALT -> new LeadDealer(messages, places.secrets(), engine, random, primes).deal();
+            case CONTRIBUTED -> contribute(messages);
             case HOLDS -> new ShareReceiver(messages, places, engine, cost).take();
             case PARTIALS -> partials(messages, task.round());
             default -> throw new IllegalArgumentException(task + " is not a worker task");
           });
     } catch (CeremonyException wrong) {
       return new SeatInput.Failed(task, wrong.fault());
+    }
+  }
+
+  private CeremonyMessage contribute(SeatMessages messages) throws IOException {
+    try (SeatSecrets secrets = SeatSecrets.read(places.secrets());
+        AgreementKey own = secrets.key()) {
+      return new Contributor(messages, own, engine).contribute(random);
     }
   }
 

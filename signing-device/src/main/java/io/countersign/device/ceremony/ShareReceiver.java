@@ -22,6 +22,7 @@ import io.countersign.protocol.thresholdrsa.DealtShare;
 import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+import io.countersign.protocol.thresholdrsa.SecretInteger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +87,19 @@ final class ShareReceiver {
         AgreementKey own = secrets.key();
         VaultKey vault = ShareSealing.newVault(passphrase, cost, engine)) {
       for (PlanKey key : keys()) {
-        write(part, key, own, vault);
+        if (key.hasDealer()) {
+          write(part, key, own, vault);
+        } else {
+          try (SecretInteger share = new Contributor(messages, own, engine).share(key)) {
+            ShareVault.write(
+                part,
+                key.name(),
+                serial,
+                deal.records(key.name()).values().iterator().next(),
+                share,
+                vault);
+          }
+        }
       }
     }
     DurableFiles.move(part, places.shares());

@@ -17,6 +17,7 @@ import io.countersign.protocol.ceremony.SharePacket;
 import io.countersign.protocol.ceremony.TranscriptCheck;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.internal.ed25519.Point;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.Family;
@@ -31,6 +32,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -293,5 +295,43 @@ class FaultTest {
               assertThat(seat.installed()).isEmpty();
               assertThat(seat.places().secrets()).doesNotExist();
             });
+  }
+
+  @Test
+  void namesWhoContributesWithoutAProof() {
+    contribute(
+        own ->
+            new CeremonyMessage.Contribution(
+                Octets.ofHex(Point.BASE + own.commitments().hex().substring(64)),
+                own.salt(),
+                own.subShares()));
+    assertStopped("ceremony:dealt", "birch");
+    assertProven(true);
+  }
+
+  @Test
+  void namesWhoContributesAWrongSubShare() {
+    contribute(
+        own ->
+            new CeremonyMessage.Contribution(
+                Octets.ofHex(
+                    own.commitments()
+                        .hex()
+                        .replaceFirst("(?<=^.{64}).{64}", Point.BASE.toString())),
+                own.salt(),
+                own.subShares()));
+    assertStopped("ceremony:share", "birch");
+  }
+
+  private void contribute(UnaryOperator<CeremonyMessage.Contribution> lie) {
+    run = new Simulation(Fixture.withEd25519(), folder, 3);
+    run.liars.put(
+        "birch",
+        message ->
+            message instanceof CeremonyMessage.Contributed m
+                ? new CeremonyMessage.Contributed(
+                    m.v(), m.ceremony(), m.from(), m.roster(), m.keys().stream().map(lie).toList())
+                : message);
+    run.run();
   }
 }

@@ -5,12 +5,14 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
+import io.countersign.protocol.engine.Ci;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.engine.RsaKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -269,5 +271,25 @@ final class Fixture {
   static byte[] passphrase() {
     byte[] line = "a passphrase for tests\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     return Arrays.copyOf(line, line.length);
+  }
+
+  static Plan withEd25519() {
+    Ci.require(Sodium.isUsable(), "libsodium");
+    PlanKey swa = plan().swa();
+    return with(
+        List.of(
+            swa,
+            new PlanKey(
+                "main",
+                "document",
+                256,
+                2,
+                Map.of("parallel", List.of("Ed25519")),
+                "frost",
+                swa.devices(),
+                swa.quorums(),
+                true,
+                "",
+                PlanKey.Existing.NONE)));
   }
 }

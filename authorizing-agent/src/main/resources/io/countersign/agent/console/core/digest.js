@@ -7,7 +7,7 @@ const AT_ONCE = 128 << 20;
 const PIECE = 1 << 20;
 
 /** @param {string} algorithm such as `RSASSA-PSS-SHA384` */
-export const hashOf = (algorithm) => `SHA-${algorithm.slice(-3)}`;
+export const hashOf = (algorithm) => (algorithm === 'Ed25519' ? 'SHA-512' : `SHA-${algorithm.slice(-3)}`);
 
 /**
  * The first 64 fractional bits of the roots of the first primes, as high and low words.

@@ -32,7 +32,7 @@ const VALIDITY = { v: Number, key: String, requester: String, notBefore: Number,
 const REQUEST = { ...DOCUMENT, ...VALIDITY, mode: String, form: String, nonce: String };
 const BATCH = { v: Number, entries: [{ ...DOCUMENT, content: String }] };
 const GRANT = { ...VALIDITY, purposes: [String], count: Number };
-const USABLE = ['document', 'x509', 'crl', 'ocsp', 'csr', 'cms', 'jws', 'timestamp', 'licence'];
+const USABLE = ['document', 'x509', 'crl', 'ocsp', 'csr', 'cms', 'jws', 'timestamp', 'licence', 'ssh'];
 const LAST_SECOND = 253_402_300_799;
 
 /** Returns true if the text has a character that could hide or reorder others. @param {string} text */
@@ -53,7 +53,7 @@ export function requireRemark(code, text) {
 
 /** @param {string} code @param {Document} document @param {boolean} enclosed */
 function requireDocumentForm(code, { name, alg, size, digest }, enclosed) {
-  check(/^RSASSA-(PKCS1-v1_5|PSS)-SHA(256|384|512)$/.test(alg), code, 'the algorithm is unknown');
+  check(/^(RSASSA-(PKCS1-v1_5|PSS)-SHA(256|384|512)|Ed25519)$/.test(alg), code, 'the algorithm is unknown');
   check(isHex(digest, Number(alg.slice(-3)) / 8), code, 'the digest does not suit the algorithm');
   check(size >= (enclosed ? 0 : -1), code, 'the size is negative');
   const plain = name && name.length <= 255 && !name.includes('/') && !hasControls(name);

@@ -16,8 +16,8 @@ import { ADMIN_KEY } from './ring.js';
 
 /** A request's nonce begins with its format's `code`, so that any browser can finish it later. */
 export const FORMATS = [
-  { code: '00', name: 'raw', title: 'Raw signature (.sig)', algorithms: /./, suffixed: false },
-  { code: '01', name: 'cms', title: 'CMS (.p7s)', algorithms: /./, suffixed: false },
+  { code: '00', name: 'raw', title: 'Raw signature (.sig)', algorithms: /^RSA/, suffixed: false },
+  { code: '01', name: 'cms', title: 'CMS (.p7s)', algorithms: /^RSA/, suffixed: false },
   { code: '02', name: 'openpgp', title: 'OpenPGP (.asc)', algorithms: /PKCS1/, suffixed: true },
   { code: '03', name: 'sshsig', title: 'SSH (.sig)', algorithms: /PKCS1.*(256|512)/, suffixed: true },
   { code: '04', name: 'sigstore', title: 'Sigstore bundle (.sigstore.json)', algorithms: /PKCS1.*256/, suffixed: true },

@@ -31,10 +31,10 @@ const KEY = {
 
 /** @param {KeyEntry} entry @returns {Key} */
 function readKey({ record, families, deleted }) {
-  const key = readVersioned('key-record', parseJws(record, 'key', 256 << 10).payload, { 1: KEY, 2: KEY });
+  const key = readVersioned('key-record', parseJws(record, 'key', 256 << 10).payload, { 1: KEY, 2: KEY, 4: KEY });
   check(families.length, 'ring-record', `key ${key.name} has no public data`);
   const { modulus, publicExponent } = families[0];
-  const bits = BigInt(`0x${modulus}`).toString(2).length;
+  const bits = 'frost' in key.families ? 256 : BigInt(`0x${modulus}`).toString(2).length;
   return { ...key, deleted, modulus, publicExponent, bits, sharings: families };
 }
 

@@ -68,7 +68,7 @@ function marginItem({ key, devices, threshold, spare, needed }, status) {
     h('div', { class: 'row between' }, h('strong', {}, safeText(key)),
       spare < 0 ? badge('Cannot sign', 'bad') : spare ? badge(`${spare} to spare`, 'ok') : badge('None to spare', 'warn')),
     h('div', { class: 'approvals small' }, meter(usable, devices.length), `${usable} of ${devices.length} ready, ${threshold} needed`),
-    known && h('div', { class: 'muted small' }, safeText(`RSA ${known.bits} · ${known.purpose}`)),
+    known && h('div', { class: 'muted small' }, safeText(`${known.bits === 256 ? 'Ed25519' : `RSA ${known.bits}`} · ${known.purpose}`)),
     needed.length > 0 && h('div', { class: 'muted small' }, safeText(`Cannot do without ${needed.join(', ')}`)));
 }
 

@@ -263,7 +263,7 @@ public final class CaDatabase {
   }
 
   private static String folderOf(Ring.KeySet key) {
-    return Ring.serial(key.publicKey());
+    return key.serial();
   }
 
   private static String issuedBy(Ring.KeySet key) {

@@ -4,11 +4,11 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.internal.x509.ChainCertificates;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAPublicKey;
 import java.util.Arrays;
 import java.util.List;
 import org.bouncycastle.asn1.ASN1EncodableVector;
@@ -101,9 +101,7 @@ public record KeyChain(List<Octets> certificates) {
   }
 
   private static boolean isFor(X509Certificate certificate, Ring.KeySet key) {
-    return certificate.getPublicKey() instanceof RSAPublicKey rsa
-        && rsa.getModulus().equals(key.modulus())
-        && rsa.getPublicExponent().equals(key.publicExponent());
+    return MessageVerifier.certifies(certificate, key.verificationKey());
   }
 
   /** Returns the stored form: a SEQUENCE with each certificate in an OCTET STRING. */

@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.combine;
 
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.thresholdrsa.Hop;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
 import io.countersign.protocol.thresholdrsa.ProofOfCorrectness;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
@@ -20,6 +21,11 @@ public sealed interface CombineJob {
       SessionHeader header,
       List<PartialSignature> partials,
       Map<Integer, ProofOfCorrectness> proofs)
+      implements CombineJob {}
+
+  /** Combines the partial signatures of an Ed25519 key, or finds the wrong ones. */
+  record Aggregate(
+      ResolvedRequest resolved, Map<Integer, Octets> commitments, Map<Integer, Octets> partials)
       implements CombineJob {}
 
   /** Finishes a serial chain. */

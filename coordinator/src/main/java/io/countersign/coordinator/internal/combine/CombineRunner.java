@@ -7,7 +7,9 @@ import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
 import io.countersign.protocol.thresholdrsa.Culprit;
+import io.countersign.protocol.thresholdrsa.FrostCombiner;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -34,6 +36,14 @@ public final class CombineRunner {
         return outcome(
             combiner(j.resolved())
                 .combine(j.header(), j.resolved().encoded(j.header()), j.partials()));
+      }
+      if (job instanceof CombineJob.Aggregate j) {
+        return outcome(
+            FrostCombiner.combine(
+                j.resolved().record(),
+                j.commitments(),
+                j.partials(),
+                Optional.of(j.resolved().content().orElseThrow())));
       }
       if (job instanceof CombineJob.Finish j) {
         return outcome(

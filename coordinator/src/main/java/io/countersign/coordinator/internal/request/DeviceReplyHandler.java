@@ -4,13 +4,14 @@ import io.countersign.coordinator.internal.combine.CombineOutcome;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.Contributions;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.policy.RevocationRule;
 import io.countersign.protocol.thresholdrsa.Culprit;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.Vote;
@@ -89,8 +90,13 @@ final class DeviceReplyHandler {
       return;
     }
     HeaderHash header = new HeaderHash(message.header());
-    if (!Attempts.signedBy(step, device, SignedOctets.vote(header, device), message.signature())) {
+    Ring.Party voter = step.ring().party(step.resolved().nameOf(device)).orElseThrow();
+    if (!Contributions.isVote(step.resolved().key(), voter, header, device, message.signature())) {
       Attempts.failBecauseOf(step, device, "vote:signature");
+      return;
+    }
+    if (!Contributions.hasValidPoints(message.signature())) {
+      Attempts.failBecauseOf(step, device, "vote:commitment");
       return;
     }
     Phase.Voting next =

@@ -3,8 +3,10 @@ package io.countersign.coordinator.internal.request;
 import io.countersign.coordinator.internal.combine.CombineJob;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.evidence.internal.Contributions;
 import io.countersign.protocol.internal.unwrap.SealedPartials;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
@@ -16,6 +18,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Vote;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The steps of a parallel attempt after the votes: collects t partial signatures and combines them.
@@ -68,7 +71,8 @@ final class ParallelRound {
       return;
     }
     try {
-      if (!Attempts.signedBy(step, device, signedBytes(step, partial), partial.signature())) {
+      if (!Attempts.signedBy(
+          step, device, signedBytes(step, phase, partial), partial.signature())) {
         Attempts.failBecauseOf(step, device, "partial:signature");
         return;
       }
@@ -97,8 +101,12 @@ final class ParallelRound {
     }
   }
 
-  private static Octets signedBytes(TransitionBuilder step, RequestEvent.Partial partial) {
+  private static Octets signedBytes(
+      TransitionBuilder step, Phase.Releasing phase, RequestEvent.Partial partial) {
     HeaderHash header = Attempts.header(step).hash();
+    if (isFrost(step)) {
+      return Contributions.frostPartial(header, partial.device(), commitments(phase), partial.y());
+    }
     if (!step.resolved().isUnwrap()) {
       PublicRecord record = step.resolved().record();
       return SignedOctets.partial(
@@ -133,7 +141,15 @@ final class ParallelRound {
     }
     compute(
         step,
-        new CombineJob.Combine(step.resolved(), Attempts.header(step), values(step, partials)));
+        isFrost(step)
+            ? new CombineJob.Aggregate(
+                step.resolved(),
+                commitments(phase),
+                partials.stream()
+                    .collect(
+                        Collectors.toMap(RequestEvent.Partial::device, RequestEvent.Partial::y)))
+            : new CombineJob.Combine(
+                step.resolved(), Attempts.header(step), values(step, partials)));
   }
 
   /** Asks every signer for a proof of correctness. This happens only after combining has failed. */
@@ -158,5 +174,15 @@ final class ParallelRound {
     return partials.stream()
         .map(p -> PartialSignature.decode(step.resolved().record(), p.device(), p.y()))
         .toList();
+  }
+
+  private static boolean isFrost(TransitionBuilder step) {
+    return step.resolved().record().family() == Family.FROST;
+  }
+
+  private static Map<Integer, Octets> commitments(Phase.Releasing phase) {
+    return phase.votes().stream()
+        .collect(
+            Collectors.toMap(Vote::device, vote -> Contributions.commitment(vote.signature())));
   }
 }

@@ -10,7 +10,6 @@ import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
-import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.util.Arrays;
 import java.util.List;
@@ -53,9 +52,10 @@ public record ConsentVotes(String request, int attempt, String mode, int row, Li
       SessionHeader header = header(key, signed);
       for (Vote vote : votes) {
         Ring.Party voter = ring.party(key.device(vote.device()).name()).orElseThrow();
-        byte[] voted = SignedOctets.vote(header.hash(), vote.device()).toByteArray();
+
         check(
-            !voter.revoked() && voter.verify(voted, vote.signature().toByteArray()),
+            !voter.revoked()
+                && Contributions.isVote(key, voter, header.hash(), vote.device(), vote.signature()),
             voter.name() + " has no valid vote for it");
       }
     } catch (EvidenceException | CheckFailed e) {

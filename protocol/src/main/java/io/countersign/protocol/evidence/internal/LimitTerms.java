@@ -54,6 +54,11 @@ public final class LimitTerms {
     if (purposes.contains(Purposes.ADMIN)) {
       return Optional.of("the admin key takes no limits");
     }
+    if (!purposes.contains("ssh")
+        && Stream.concat(limits.permitted().stream(), limits.excluded().stream())
+            .anyMatch(rule -> rule.startsWith("ssh-"))) {
+      return Optional.of("key " + key + " lacks the purpose ssh: leave out the rules for OpenSSH");
+    }
     String both =
         "key %s cannot have both %s and the purpose %s, under which it would sign the same bytes"
             + " unchecked: use two keys, or give up one of the two";
@@ -81,6 +86,9 @@ public final class LimitTerms {
     require(
         hasPrincipal(limits.permitted()) || !hasPrincipal(limits.excluded()),
         "a upn: rule is excluded, but none is permitted: add one, or drop the exclusion");
+    require(
+        limits.permitted().stream().noneMatch(rule -> rule.startsWith(NameRule.SSH_OPTION)),
+        "an ssh-option: rule can only exclude");
     limits
         .bounds()
         .forEach(

@@ -36,6 +36,8 @@ public sealed interface NameRule {
   String URI = "uri";
   String IP = "ip";
   String SUBJECT = "subject";
+  String SSH_USER = "ssh-user";
+  String SSH_OPTION = "ssh-option";
 
   String type();
 
@@ -57,13 +59,14 @@ public sealed interface NameRule {
         yield new Domain(
             type, value.substring(0, Math.max(0, at)), Domain.typed(value.substring(at + 1)));
       }
+      case SSH_USER, SSH_OPTION -> new Word(type, value);
       case IP -> Range.parse(value);
       case SUBJECT -> Subject.parse(value);
       default ->
           throw malformed(
               typed,
               "a name rule: write dns:DOMAIN, email:DOMAIN, email:ADDRESS, upn:DOMAIN,"
-                  + " upn:NAME, uri:DOMAIN, ip:ADDRESS/BITS or subject:ATTRIBUTES");
+                  + " upn:NAME, uri:DOMAIN, ip:ADDRESS/BITS, subject:ATTRIBUTES, ssh-user:NAME or ssh-option:NAME");
     };
   }
 
@@ -129,6 +132,26 @@ public sealed interface NameRule {
     /** Returns true if a host is this domain or below it. */
     public boolean hasHost(String other) {
       return other.equals(host) || other.endsWith("." + host);
+    }
+  }
+
+  /** One user or one extension in OpenSSH certificates, kept in lower case. */
+  record Word(String type, String value) implements NameRule {
+    public Word {
+      if (!value.matches("[\\w.@+$-]{1,255}")) {
+        throw malformed(value, "a plain name, without wildcards");
+      }
+      value = value.toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public String text() {
+      return type + ":" + value;
+    }
+
+    @Override
+    public boolean covers(NameRule other) {
+      return equals(other);
     }
   }
 

@@ -23,6 +23,7 @@ public enum RequestKind {
   CMS(ContentKind.CMS.purpose(), Content.TYPED, Approvers.ORDINARY, Action.SIGN),
   JWS(ContentKind.JWS.purpose(), Content.TYPED, Approvers.ORDINARY, Action.SIGN),
   TIMESTAMP(ContentKind.TIMESTAMP.purpose(), Content.TYPED, Approvers.ORDINARY, Action.SIGN),
+  SSH(ContentKind.SSH.purpose(), Content.TYPED, Approvers.ORDINARY, Action.SIGN),
   LICENCE(Purposes.LICENCE, Content.LICENCE, Approvers.ORDINARY, Action.SIGN),
   ADMIN(Purposes.ADMIN, Content.ADMIN, Approvers.NAMING_PURPOSE_OR_ADMIN_KEY, Action.SIGN),
   BATCH("batch", Content.MANDATE, Approvers.PER_ENTRY, Action.AUTHORIZE_USES),
@@ -127,7 +128,7 @@ public enum RequestKind {
   /** Returns true if a batch or grant may cover requests of this kind. */
   public boolean isCoverable() {
     return switch (this) {
-      case DOCUMENT, X509, CRL, OCSP, CSR, CMS, JWS, TIMESTAMP, LICENCE -> true;
+      case DOCUMENT, X509, CRL, OCSP, CSR, CMS, JWS, TIMESTAMP, SSH, LICENCE -> true;
       case ADMIN, BATCH, GRANT, UNLOCK, UNWRAP, UNKNOWN -> false;
     };
   }

@@ -145,7 +145,7 @@ public record ReshareOrder(
             .octets(ring.genesis())
             .text(key.name())
             .number(KeyEpochs.epoch(key))
-            .text(Ring.serial(key.publicKey()))
+            .text(key.serial())
             .text(Long.toString(target.ordered()))
             .number(target.threshold());
     List<KeyRecord.Device> devices = CustodyEffects.devices(ring.record(), target);

@@ -60,7 +60,8 @@ public final class LimitRule {
     Octets bytes = content == null ? Octets.of(new byte[0]) : content;
     Runnable check =
         switch (RequestKind.of(purpose)) {
-          case X509 -> () -> CertificateLimits.require(limits, key.publicKey(), bytes, now);
+          case X509 -> () -> CertificateLimits.require(limits, key.verificationKey(), bytes, now);
+          case SSH -> () -> SshLimits.require(limits, key.verificationKey(), bytes, now);
           case CRL -> () -> Validity.requireCrl(limits, bytes, now);
           case OCSP -> () -> Validity.requireOcsp(limits, bytes, now);
           case TIMESTAMP -> () -> requireTimeStamp(ring, key, bytes, now);

@@ -175,14 +175,14 @@ public record NameLimits(List<NameRule> permitted, List<NameRule> excluded) {
     require(new NameRule.Domain(NameRule.URI, "", uri.getHost()));
   }
 
-  private void require(NameRule name) {
+  void require(NameRule name) {
     requireNotExcluded(name);
     Breach.unless(
         permitted.isEmpty() || permitted.stream().anyMatch(rule -> rule.covers(name)),
         "the name " + Name.printable(name.text()) + " is not permitted");
   }
 
-  private void requireNotExcluded(NameRule name) {
+  void requireNotExcluded(NameRule name) {
     Breach.unless(
         excluded.stream().noneMatch(rule -> excludes(rule, name)),
         "the name " + Name.printable(name.text()) + " is excluded");

@@ -154,7 +154,9 @@ public final class RevocationRule {
   /** With an unknown hash function, an answer may be about any CA. */
   private static boolean names(CertID id, Ring.KeySet ca) {
     byte[] key =
-        SubjectPublicKeyInfo.getInstance(ca.publicKey().getEncoded()).getPublicKeyData().getBytes();
+        SubjectPublicKeyInfo.getInstance(ca.verificationKey().getEncoded())
+            .getPublicKeyData()
+            .getBytes();
     try {
       MessageDigest hash = MessageDigest.getInstance(id.getHashAlgorithm().getAlgorithm().getId());
       return MessageDigest.isEqual(hash.digest(key), id.getIssuerKeyHash().getOctets());

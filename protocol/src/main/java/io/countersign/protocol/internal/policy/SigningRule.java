@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.licence.Statement;
@@ -276,6 +277,12 @@ public final class SigningRule {
     }
   }
 
+  /** Returns the reason why an Ed25519 key refuses a digest or a large file. */
+  public static String needsMessage(String key) {
+    return "the Ed25519 key %s signs a whole message of at most 1 MiB, never a digest: for a larger file use --as sshsig, openpgp, minisign or cms"
+        .formatted(key);
+  }
+
   /** Returns the reason why a key of purpose {@code unwrap} refuses a document. */
   public static String neverSigns(String key) {
     return "key %s only unwraps, one capsule in each request, and never signs: use another key"
@@ -283,6 +290,9 @@ public final class SigningRule {
   }
 
   private static Optional<Violation> checkWithoutContent(KeyRecord key, SigningRequest request) {
+    if (KeyType.of(key) == KeyType.ED25519) {
+      return violation(Reason.DIGEST, needsMessage(key.name()));
+    }
     boolean document = RequestKind.of(request) == RequestKind.DOCUMENT;
     boolean allowed = document && key.signsAnything();
     int limit = LargeContent.limit(request.purpose());

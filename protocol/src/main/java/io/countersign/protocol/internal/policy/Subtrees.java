@@ -99,7 +99,9 @@ final class Subtrees {
       byte[] octets = Arrays.concatenate(range.octets(range.first()), range.octets(mask));
       return List.of(new GeneralName(GeneralName.iPAddress, new DEROctetString(octets)));
     }
-    NameRule.Domain domain = (NameRule.Domain) rule;
+    if (!(rule instanceof NameRule.Domain domain)) {
+      return List.of(); // A rule for OpenSSH.
+    }
     if (domain.type().equals(NameRule.UPN)) {
       return List.of(); // OpenSSL rejects every UPN under such a constraint.
     }

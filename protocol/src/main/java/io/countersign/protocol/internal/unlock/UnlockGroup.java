@@ -4,6 +4,7 @@ import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.DealtShare;
@@ -63,7 +64,13 @@ public record UnlockGroup(
       Keepers keepers,
       SecretArithmetic engine,
       SecureRandom random) {
-    ImportedKey primes = generate(ring.key(key).orElseThrow().modulusBits(), random);
+    ImportedKey primes =
+        generate(
+            ring.key(key)
+                .filter(locked -> KeyType.of(locked) == KeyType.RSA)
+                .orElse(ring.swa())
+                .modulusBits(),
+            random);
     try (Dealing dealing =
         new Dealer(engine, random).deal(primes, keepers.threshold(), Set.of(Family.ADD))) {
       PublicRecord record = dealing.record(Family.ADD);

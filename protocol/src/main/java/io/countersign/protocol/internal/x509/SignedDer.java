@@ -2,11 +2,8 @@ package io.countersign.protocol.internal.x509;
 
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.Arrays;
 
 /**
@@ -28,26 +25,9 @@ public record SignedDer(Octets content, Octets signature) {
   }
 
   /** Returns true if the key signed it, with any of the ring's algorithms. */
-  public boolean isBy(RSAPublicKey key) {
+  public boolean isBy(PublicKey key) {
     return Arrays.stream(SignatureAlgorithm.values())
-        .anyMatch(
-            algorithm ->
-                SignatureVerifier.verify(
-                    key.getModulus(),
-                    key.getPublicExponent(),
-                    algorithm,
-                    digest(algorithm.hashAlgorithm()),
-                    signature));
-  }
-
-  private Octets digest(String name) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance(name);
-      digest.update(content.asBuffer());
-      return Octets.of(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has " + name, e);
-    }
+        .anyMatch(algorithm -> MessageVerifier.verify(key, algorithm, content, signature));
   }
 
   private static Octets copy(ByteBuffer buffer) {

@@ -32,7 +32,7 @@ public record DestructionReceipt(String device, String key, int epoch, Octets si
         .octets(ring.genesis())
         .text(device)
         .text(key.name())
-        .text(Ring.serial(key.publicKey()))
+        .text(key.serial())
         .number(epoch)
         .toOctets();
   }

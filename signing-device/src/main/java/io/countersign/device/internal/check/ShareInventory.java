@@ -1,11 +1,14 @@
 package io.countersign.device.internal.check;
 
+import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.wire.Refusal;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +67,14 @@ public interface ShareInventory {
    */
   default void admit(
       Ring ring, SignedRequest request, SignedRequest approved, @Nullable Octets content) {}
+
+  /**
+   * Draws the nonces of an attempt of an Ed25519 key, keeps them with the message, and returns
+   * their commitment.
+   */
+  default Octets commit(Octets request, HeaderHash header, Octets message) {
+    throw new RefusalException(Refusal.Code.NOT_READY, "share", "this device keeps no nonces");
+  }
 
   /** Returns the id of the restore that brought the shares back from a backup, if there was one. */
   default Optional<String> restoreId() {

@@ -112,7 +112,7 @@ final class CrlMessages {
 
   private static Octets verified(Ring.KeySet key, Octets der) {
     SignedDer signed = SignedDer.of(der);
-    if (!signed.isBy(key.publicKey())) {
+    if (!signed.isBy(key.verificationKey())) {
       throw new RefusalException(
           Code.BAD_REQUEST,
           "ca:unsigned",

@@ -25,13 +25,14 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.Contributions;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.Heads;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
@@ -47,6 +48,7 @@ import io.countersign.protocol.wire.Subject;
 import io.countersign.protocol.wire.Wire;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -327,7 +329,11 @@ public final class DeviceCore {
     } else if (content != null && ringRecord > 0) {
       holdings.keep(ringRecord, content);
     }
-    Octets signature = identity.apply(SignedOctets.vote(checked.header(), checked.index()));
+    Octets commitment =
+        KeyType.of(checked.key()) == KeyType.ED25519
+            ? holdings.commit(prepare.request(), checked.header(), Objects.requireNonNull(content))
+            : Octets.EMPTY;
+    Octets signature = Contributions.vote(checked.header(), checked.index(), commitment, identity);
     Voted vote =
         new Voted(
             checked.request(),

@@ -9,6 +9,7 @@ import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A computation with a share, as requested by the {@link DeviceCore}. A job contains no secret: the
@@ -35,6 +36,20 @@ public sealed interface Job {
 
   /** Computes the partial signature and signs it with the identity key. */
   record Partial(Octets request, int attempt, KeyId keyId, SessionHeader header) implements Job {
+    @Override
+    public Id id() {
+      return new Id(request, attempt, Kind.PARTIAL);
+    }
+  }
+
+  /** Computes the partial signature of an Ed25519 key, for the signers' nonce commitments. */
+  record FrostPartial(
+      Octets request,
+      int attempt,
+      KeyId keyId,
+      SessionHeader header,
+      Map<Integer, Octets> commitments)
+      implements Job {
     @Override
     public Id id() {
       return new Id(request, attempt, Kind.PARTIAL);

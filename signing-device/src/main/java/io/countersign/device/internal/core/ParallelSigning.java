@@ -5,14 +5,18 @@ import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.DeviceEvent.Released;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Contributions;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
+import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.DecryptPartially;
 import io.countersign.protocol.wire.DeviceProtocol.Prove;
 import io.countersign.protocol.wire.DeviceProtocol.SignPartially;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Decides on a device's partial signature and proof in parallel mode. {@link SerialSigning} is the
@@ -30,15 +34,29 @@ final class ParallelSigning {
   }
 
   /**
-   * Releases the partial signature if all t votes are valid. A repeat recomputes the same bytes.
+   * Releases the partial signature if all t votes are valid. A repeat gets the same bytes: RSA
+   * computes them again, and FROST never does.
    */
   Step release(Step step, String from, SignPartially sign, Instant now) {
     AttemptLedger ledger = step.state().ledger();
     Known known =
         attempts.require(
             ledger, sign.request(), sign.attempt(), sign.header(), SigningMode.PARALLEL, now);
+    votes.check(known.key(), known.attempt(), sign.votes());
     Job job =
-        new Job.Partial(known.request(), known.number(), known.record().keyId(), known.header());
+        known.record().family() == Family.FROST
+            ? new Job.FrostPartial(
+                known.request(),
+                known.number(),
+                known.record().keyId(),
+                known.header(),
+                sign.votes().stream()
+                    .collect(
+                        Collectors.toUnmodifiableMap(
+                            DeviceProtocol.Vote::device,
+                            vote -> Contributions.commitment(vote.signature()))))
+            : new Job.Partial(
+                known.request(), known.number(), known.record().keyId(), known.header());
     return release(step, from, sign, known, job);
   }
 
@@ -57,11 +75,11 @@ final class ParallelSigning {
             known.header(),
             asked,
             UnwrapDocument.read(asked, decrypt.content()));
+    votes.check(known.key(), known.attempt(), sign.votes());
     return release(step, from, sign, known, job);
   }
 
   private Step release(Step step, String from, SignPartially sign, Known known, Job job) {
-    votes.check(known.key(), known.attempt(), sign.votes());
     Released act =
         new Released(known.request(), known.number(), known.attempt().header(), sign.votes());
     return computations.begin(

@@ -4,7 +4,7 @@ import io.countersign.device.internal.check.SessionHeaders;
 import io.countersign.device.internal.ledger.Attempt;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.thresholdrsa.SignedOctets;
+import io.countersign.protocol.evidence.internal.Contributions;
 import io.countersign.protocol.wire.DeviceProtocol.Vote;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.util.List;
@@ -39,8 +39,8 @@ final class VoteCheck {
         continue; // This device's own vote, unchanged.
       }
       Ring.Party voter = sessions.party(key, vote.device());
-      byte[] signed = SignedOctets.vote(attempt.header(), vote.device()).toByteArray();
-      if (!voter.verify(signed, vote.signature().toByteArray())) {
+
+      if (!Contributions.isVote(key, voter, attempt.header(), vote.device(), vote.signature())) {
         throw new RefusalException(
             Code.BAD_CONTRIBUTION,
             "vote:signature",

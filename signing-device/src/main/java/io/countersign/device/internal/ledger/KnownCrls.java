@@ -31,7 +31,7 @@ public record KnownCrls(Map<String, KnownCrl> byKey) {
   }
 
   public KnownCrl of(Ring.KeySet key) {
-    return byKey.getOrDefault(Ring.serial(key.publicKey()), KnownCrl.NONE);
+    return byKey.getOrDefault(key.serial(), KnownCrl.NONE);
   }
 
   KnownCrls with(CrlNoted noted) {
@@ -55,14 +55,13 @@ public record KnownCrls(Map<String, KnownCrl> byKey) {
     }
     List<RevokedEntry> added =
         crl.revoked().entries().stream().filter(known.revoked()::lacks).toList();
-    return entries(Ring.serial(key.publicKey()), crl.number(), crl.digest(), added);
+    return entries(key.serial(), crl.number(), crl.digest(), added);
   }
 
   /** Returns the entry that forgets at most {@link LogLimits#LIST_ITEMS} expired certificates. */
   public CrlNoted forgetting(Ring.KeySet key, List<BigInteger> expired) {
     KnownCrl known = of(key);
-    return new CrlNoted(
-        Ring.serial(key.publicKey()), known.number(), known.digest(), List.of(), expired);
+    return new CrlNoted(key.serial(), known.number(), known.digest(), List.of(), expired);
   }
 
   /** Returns entries that restore all of this. */

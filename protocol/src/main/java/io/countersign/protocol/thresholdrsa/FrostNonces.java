@@ -1,0 +1,111 @@
+package io.countersign.protocol.thresholdrsa;
+
+import io.countersign.protocol.internal.ed25519.NonceCommitment;
+import io.countersign.protocol.internal.ed25519.Point;
+import io.countersign.protocol.internal.ed25519.Scalars;
+import io.countersign.protocol.internal.ed25519.SigningPackage;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A device's two nonces for one FROST signature. They answer once, since three answers from one
+ * pair would reveal the key share.
+ *
+ * <p>Secrets: the nonces, inside the engine, and never stored. Thread-safe.
+ */
+public final class FrostNonces implements AutoCloseable {
+  private final SecretList nonces;
+  private final NonceCommitment commitment;
+  private boolean spent;
+
+  /** Takes ownership of the hiding and the binding nonce. */
+  FrostNonces(SecretList nonces) {
+    this.nonces = nonces;
+    List<Point> points = SecretScalars.commit(nonces).coefficients();
+    this.commitment = new NonceCommitment(points.get(0), points.get(1));
+  }
+
+  /**
+   * Derives nonces from the engine's generator, a second generator, the attempt and a secret.
+   *
+   * @param secret any secret of the device; a locked share is not open yet
+   */
+  public static FrostNonces generate(
+      SecretArithmetic engine, SecureRandom random, HeaderHash header, SecretInteger secret) {
+    byte[] fresh = new byte[Scalars.BYTES];
+    random.nextBytes(fresh);
+    return new FrostNonces(
+        SecretList.generate(
+            2,
+            which ->
+                SecretScalars.random(
+                    engine,
+                    secret,
+                    new Enc()
+                        .text("countersign/frost-nonce")
+                        .octets(header.octets())
+                        .number(which)
+                        .octets(fresh))));
+  }
+
+  /** Returns the two commitments, in 64 bytes. */
+  public Octets commitment() {
+    return Octets.of(commitment.encode());
+  }
+
+  /**
+   * Makes the partial signature, and erases the nonces whatever the outcome.
+   *
+   * @param commitments those of all t signers, by index
+   * @return the signature share, then the message's hash and the challenge that it is for
+   * @throws CheckFailed {@code attempt:nonce} on a second call; {@code votes} if the list lacks
+   *     this commitment; {@code vote:commitment}; {@code header:signers}; {@code share:key}
+   */
+  public synchronized Octets sign(
+      PublicRecord record, KeyShare share, Map<Integer, Octets> commitments, Octets message) {
+    try {
+      if (spent) {
+        throw new CheckFailed("attempt:nonce", "the nonces of this attempt are used");
+      }
+      share.checkKey(record);
+      new HeaderCheck(record)
+          .checkSigners(commitments.keySet().stream().sorted().toList(), Enc.NONE);
+      Map<Integer, Octets> others = new HashMap<>(commitments);
+      if (!commitment().equals(others.remove(share.device()))) {
+        throw new CheckFailed("votes", "the list lacks this device's own commitment");
+      }
+      Map<Integer, NonceCommitment> list = FrostCombiner.decode(others);
+      list.put(share.device(), commitment);
+      SigningPackage signing =
+          SigningPackage.of(FrostRecords.key(record), list, message.toByteArray());
+      try (SecretInteger nonce =
+          SecretScalars.of(nonces.get(1))
+              .timesPlusReduced(signing.bindingFactor(share.device()), nonces.get(0))) {
+        BigInteger z =
+            SecretScalars.response(share.secret(0), signing.weight(share.device()), nonce);
+        return Octets.of(
+            ByteBuffer.allocate(FrostCombiner.PARTIAL_BYTES)
+                .put(Scalars.encode(z))
+                .put(signing.summary())
+                .array());
+      }
+    } finally {
+      close();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    spent = true;
+    nonces.close();
+  }
+
+  @Override
+  public String toString() {
+    return "FrostNonces[redacted]";
+  }
+}

@@ -1,0 +1,171 @@
+package io.countersign.device;
+
+import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.internal.ed25519.Sodium;
+import io.countersign.protocol.thresholdrsa.Enc;
+import io.countersign.protocol.thresholdrsa.FrostNonces;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
+import io.countersign.protocol.thresholdrsa.KeyShare;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+import io.countersign.protocol.thresholdrsa.SecretInteger;
+import io.countersign.protocol.wire.Refusal;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The FROST nonces of the attempts that a device has voted for, each with its message. They exist
+ * only in this process's memory, so after a restart or on a restored disk an earlier vote can no
+ * longer be answered.
+ *
+ * <p>Secrets: the nonces, inside the engine. Thread-safe.
+ */
+final class NonceBook implements AutoCloseable {
+  private static final Duration LIFETIME = Duration.ofSeconds(30);
+
+  /** The time for the other signers to receive a large CRL. */
+  private static final Duration PER_MEBIBYTE = Duration.ofSeconds(4);
+
+  private static final int MAX_OPEN = 1024;
+  private static final long MAX_MESSAGE_BYTES = 24L << 20;
+  private static final int MAX_ANSWERS = 1024;
+  private static final int RETRY_MILLIS = 200;
+
+  private record Open(HeaderHash header, FrostNonces nonces, Octets message, Duration end) {}
+
+  private record Answer(Map<Integer, Octets> commitments, Octets partial) {}
+
+  private final SecretArithmetic engine;
+  private final SecureRandom random;
+  private final IdentitySigner identity;
+  private final Supplier<Duration> monotonic;
+
+  /** By request id: a later attempt ends the earlier one. */
+  private final Map<Octets, Open> open = new HashMap<>();
+
+  private final Map<HeaderHash, Answer> answers = new LinkedHashMap<>();
+  private @Nullable SecretInteger secret;
+
+  NonceBook(
+      SecretArithmetic engine,
+      SecureRandom random,
+      IdentitySigner identity,
+      Supplier<Duration> monotonic) {
+    this.engine = engine;
+    this.random = random;
+    this.identity = identity;
+    this.monotonic = monotonic;
+  }
+
+  /**
+   * Draws the nonces for a new vote, and returns their commitment.
+   *
+   * @throws RefusalException {@code busy}; {@code share} without libsodium
+   */
+  synchronized Octets commit(Octets request, HeaderHash header, Octets message) {
+    if (!Sodium.isUsable()) {
+      throw new RefusalException(Refusal.Code.NOT_READY, "share", Sodium.MISSING);
+    }
+    expire();
+    Optional.ofNullable(open.remove(request)).ifPresent(earlier -> earlier.nonces().close());
+    long bytes = open.values().stream().mapToLong(one -> one.message().length()).sum();
+    if (open.size() >= MAX_OPEN || bytes + message.length() > MAX_MESSAGE_BYTES) {
+      throw new RefusalException(
+          Refusal.busy("too many Ed25519 attempts wait for their votes", RETRY_MILLIS));
+    }
+    FrostNonces nonces = FrostNonces.generate(engine, random, header, secret());
+    Duration end =
+        monotonic.get().plus(LIFETIME).plus(PER_MEBIBYTE.multipliedBy(message.length() >> 20));
+    open.put(request, new Open(header, nonces, message, end));
+    return nonces.commitment();
+  }
+
+  /** Returns a value that only the identity key can compute, and that is never sent. */
+  private SecretInteger secret() {
+    if (secret == null) {
+      byte[] bytes =
+          identity.sign(new Enc().text("countersign/frost-nonce-secret").toOctets().toByteArray());
+      secret = engine.load(bytes, bytes.length * Byte.SIZE);
+      Arrays.fill(bytes, (byte) 0);
+    }
+    return secret;
+  }
+
+  /**
+   * Returns the attempt's only partial signature. A repeat with the same commitments gets it again.
+   *
+   * @throws RefusalException {@code attempt:nonce}
+   */
+  Octets sign(
+      Octets request,
+      HeaderHash header,
+      Map<Integer, Octets> commitments,
+      PublicRecord record,
+      KeyShare share) {
+    Optional<Octets> repeated = answered(header, commitments);
+    if (repeated.isPresent()) {
+      return repeated.get();
+    }
+    Open taken = take(request, header);
+    Octets partial = taken.nonces().sign(record, share, commitments, taken.message());
+    remember(header, new Answer(commitments, partial));
+    return partial;
+  }
+
+  private synchronized Optional<Octets> answered(
+      HeaderHash header, Map<Integer, Octets> commitments) {
+    return Optional.ofNullable(answers.get(header))
+        .filter(answer -> answer.commitments().equals(commitments))
+        .map(Answer::partial);
+  }
+
+  private synchronized Open take(Octets request, HeaderHash header) {
+    expire();
+    Open found = open.get(request);
+    if (found == null || !found.header().equals(header)) {
+      throw new RefusalException(
+          Refusal.Code.ATTEMPT_USED,
+          "attempt:nonce",
+          "the nonces of this attempt were used, have expired or were lost in a restart: plan a new attempt");
+    }
+    open.remove(request);
+    return found;
+  }
+
+  private synchronized void remember(HeaderHash header, Answer answer) {
+    answers.put(header, answer);
+    if (answers.size() > MAX_ANSWERS) {
+      answers.remove(answers.keySet().iterator().next());
+    }
+  }
+
+  /** Erases the nonces whose time is over. */
+  synchronized void expire() {
+    Duration now = monotonic.get();
+    erase(one -> one.end().compareTo(now) < 0);
+  }
+
+  private void erase(Predicate<Open> which) {
+    open.values().stream().filter(which).forEach(one -> one.nonces().close());
+    open.values().removeIf(which);
+  }
+
+  @Override
+  public synchronized void close() {
+    erase(one -> true);
+    if (secret != null) {
+      secret.close();
+      secret = null;
+    }
+  }
+}
