@@ -14,7 +14,7 @@ mkdir -p "$root" "$work/packages"
 # What Java and libcrypto need; ca-certificates are not among it, for a node trusts the ring's record alone.
 packages="base-files libc6 libgcc-s1 libstdc++6 zlib1g tzdata netbase"
 if [ -n "$(apt-cache madison libssl3t64 2>/dev/null)" ]; then ssl=libssl3t64; else ssl=libssl3; fi
-packages="$packages $ssl $(apt-cache depends --important "$ssl" | sed -n 's/^ *\(Pre\)\?Depends: \([a-z0-9]\)/\2/p')"
+packages="$packages libsodium23 $ssl $(apt-cache depends --important "$ssl" | sed -n 's/^ *\(Pre\)\?Depends: \([a-z0-9]\)/\2/p')"
 (cd "$work/packages" && apt-get download $(printf '%s\n' $packages | sort -u) >/dev/null)
 for package in "$work"/packages/*.deb; do dpkg-deb -x "$package" "$root"; done
 # Without libcrypto a device would fall back to an engine that cannot wipe its shares. The image's loader must find all of it in the image.

@@ -4,11 +4,13 @@ import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.SigningOperation;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,12 +47,19 @@ public final class CountersignClient implements AutoCloseable {
     return new CountersignClient(RingAccess.open(clientConf));
   }
 
-  /** Returns the ring's keys, without the admin key and deleted ones. */
+  /** Returns the ring's RSA keys, without the admin key and deleted ones. */
   public List<RingKey> keys() throws IOException, InterruptedException {
     access.refresh();
     return access.ring().keys().stream()
         .filter(key -> !key.deleted() && !key.name().equals(RingRecord.SWA))
-        .map(key -> access.key(key.name()))
+        .filter(key -> KeyType.of(key) == KeyType.RSA)
+        .map(
+            key ->
+                new RingKey(
+                    key.name(),
+                    key.publicKey(),
+                    key.record().purposes().names(),
+                    access.ring().added(key)))
         .toList();
   }
 
@@ -63,7 +73,16 @@ public final class CountersignClient implements AutoCloseable {
     return access.keySet(key).publicKey();
   }
 
-  /** Asks for a PKCS#1 v1.5 signature of a file with SHA-256; see the other overload. */
+  /** As {@link #publicKey}, for an RSA or an Ed25519 key. */
+  public PublicKey verificationKey(String key) throws IOException, InterruptedException {
+    access.refresh();
+    return access.keySet(key).verificationKey();
+  }
+
+  /**
+   * Asks for a signature of a file, with PKCS#1 v1.5 and SHA-256 or with Ed25519; see the other
+   * overload.
+   */
   public SigningResult sign(String key, Path file, Duration wait)
       throws IOException, InterruptedException {
     try (InputStream document = Files.newInputStream(file)) {
@@ -71,7 +90,7 @@ public final class CountersignClient implements AutoCloseable {
           key,
           String.valueOf(file.getFileName()),
           document,
-          SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
+          KeyType.of(verificationKey(key)).algorithms().get(0),
           wait);
     }
   }
@@ -120,7 +139,7 @@ public final class CountersignClient implements AutoCloseable {
       throw new FileAlreadyExistsException(output.toString());
     }
     access.refresh();
-    RingKey ringKey = access.key(key);
+    SigningKey ringKey = access.key(key);
     FormatSigning signing = new FormatSigning(format, ringKey, input, Instant.now());
     PreparedRequest pending =
         PreparedRequest.open(
@@ -141,7 +160,7 @@ public final class CountersignClient implements AutoCloseable {
             seen -> {},
             signed -> {
               try (StagedFile staged = StagedFile.beside(output)) {
-                signing.attach(pending.items().get(0), signed.signature(), staged.path());
+                signing.attach(pending.items().get(0), signed.signatures(), staged.path());
                 staged.create();
               }
             })
@@ -171,7 +190,7 @@ public final class CountersignClient implements AutoCloseable {
    */
   public SigningResult fetch(String id, String key, ToBeSigned toBeSigned)
       throws IOException, InterruptedException {
-    RSAPublicKey publicKey = publicKey(key);
+    PublicKey publicKey = verificationKey(key);
     return access.submitter().await(id, Duration.ZERO).verified(publicKey, toBeSigned);
   }
 

@@ -7,6 +7,7 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -34,7 +35,10 @@ public record FileFormat(
     options = Map.copyOf(options);
   }
 
-  /** Returns the format with PKCS#1 v1.5, SHA-256 and no options. */
+  /**
+   * Returns the format with PKCS#1 v1.5, SHA-256 and no options. An Ed25519 key ignores the
+   * algorithm.
+   */
   public static FileFormat named(String name) {
     return new FileFormat(name, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, List.of(), Map.of());
   }
@@ -72,6 +76,11 @@ public record FileFormat(
    * @throws FormatException unless it is a valid signature of the document
    */
   public void verify(Path document, Path signature, RSAPublicKey key) throws IOException {
+    verify(document, signature, (PublicKey) key);
+  }
+
+  /** As the other overload, for an RSA or an Ed25519 key. */
+  public void verify(Path document, Path signature, PublicKey key) throws IOException {
     FormatVerifier.named(name, signature).verify(Optional.of(document), key, options);
   }
 }

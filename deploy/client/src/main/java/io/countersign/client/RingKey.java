@@ -1,12 +1,12 @@
 package io.countersign.client;
 
-import io.countersign.protocol.evidence.Purposes;
+import io.countersign.client.internal.SigningKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.List;
 
 /**
- * A key of the ring, from its verified configuration.
+ * An RSA key of the ring, from its verified configuration.
  *
  * @param purposes what the key signs, such as {@code document} or {@code x509}
  * @param created when the ring got the key
@@ -18,8 +18,6 @@ public record RingKey(String name, RSAPublicKey publicKey, List<String> purposes
 
   /** Returns the purpose to request for content of a type: the type itself, or {@code document}. */
   public String purposeFor(String type) {
-    return !purposes.contains(type) && purposes.contains(Purposes.DOCUMENT)
-        ? Purposes.DOCUMENT
-        : type;
+    return new SigningKey(name, publicKey, purposes, created).purposeFor(type);
   }
 }

@@ -4,11 +4,13 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import java.io.IOException;
 import java.io.InputStream;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.List;
 import java.util.Optional;
@@ -80,5 +82,14 @@ public record ToBeSigned(
   public boolean isSignedBy(RSAPublicKey key, Octets signature) {
     return SignatureVerifier.verify(
         key.getModulus(), key.getPublicExponent(), algorithm, digest, signature);
+  }
+
+  /** As the other overload, for either type of key. Ed25519 needs the content. */
+  public boolean isSignedBy(PublicKey key, Octets signature) {
+    return key instanceof RSAPublicKey rsa
+        ? isSignedBy(rsa, signature)
+        : content
+            .filter(message -> MessageVerifier.verify(key, algorithm, message, signature))
+            .isPresent();
   }
 }

@@ -37,13 +37,16 @@ public final class CountersignProvider extends Provider {
    *     name}
    */
   public CountersignProvider(String settings) {
-    super("Countersign", "1", "RSA signatures by the keys of a Countersign ring");
+    super("Countersign", "1", "Signatures by the keys of a Countersign ring");
     this.settings = settings;
     putService(new RingService(this, "KeyStore", "COUNTERSIGN", List.of()));
     signature("SHA256withRSA", PKCS1 + "11");
     signature("SHA384withRSA", PKCS1 + "12");
     signature("SHA512withRSA", PKCS1 + "13");
     signature("RSASSA-PSS", PKCS1 + "10");
+    putService(
+        new RingService(
+            this, "Signature", "Ed25519", List.of("EdDSA", "1.3.101.112", "OID.1.3.101.112")));
   }
 
   private void signature(String algorithm, String oid) {
@@ -67,7 +70,7 @@ public final class CountersignProvider extends Provider {
 
     @Override
     public boolean supportsParameter(Object key) {
-      return key != null && key.getClass().getName().equals(KEY);
+      return key != null && key.getClass().getName().startsWith(KEY + "$");
     }
 
     @Override

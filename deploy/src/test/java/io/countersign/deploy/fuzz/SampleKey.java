@@ -1,7 +1,7 @@
 package io.countersign.deploy.fuzz;
 
-import io.countersign.client.RingKey;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -30,8 +30,8 @@ public final class SampleKey {
   public static final KeyPair PAIR = Scene.MEMORY.card("agent-1-1");
   public static final RSAPublicKey PUBLIC = (RSAPublicKey) PAIR.getPublic();
   public static final X500Name NAME = new X500Name("CN=Signer,O=Example");
-  static final RingKey KEY =
-      new RingKey(
+  static final SigningKey KEY =
+      new SigningKey(
           "main",
           PUBLIC,
           List.of("document", "cms", "jws", "timestamp"),

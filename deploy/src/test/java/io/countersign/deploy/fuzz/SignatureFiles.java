@@ -4,10 +4,10 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.admin.internal.file.SignatureInput;
 import io.countersign.client.FormatException;
-import io.countersign.client.RingKey;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.formats.FormatVerifier;
@@ -16,12 +16,12 @@ import io.countersign.client.internal.formats.PublicKeys;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.pkcs11.RpcParts;
-import io.countersign.client.internal.ssh.SshEncoding;
 import io.countersign.client.internal.timestamp.Stamper;
 import io.countersign.client.internal.timestamp.TimeStampAuthority;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.ssh.SshEncoding;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -156,7 +156,7 @@ final class SignatureFiles {
     Stamper stamper =
         new Stamper() {
           @Override
-          public RingKey key() {
+          public SigningKey key() {
             return SampleKey.KEY;
           }
 

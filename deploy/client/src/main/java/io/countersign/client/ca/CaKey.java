@@ -2,20 +2,31 @@ package io.countersign.client.ca;
 
 import io.countersign.client.ca.internal.Signatures;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.internal.x509.MessageVerifier;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /** A CA's public key, taken from the ring's verified configuration record. */
-record CaKey(String name, RSAPublicKey publicKey) {
+record CaKey(String name, PublicKey publicKey) {
   SubjectPublicKeyInfo info() {
     return SubjectPublicKeyInfo.getInstance(publicKey.getEncoded());
   }
 
   boolean isSubjectOf(X509Certificate certificate) {
-    return certificate.getPublicKey() instanceof RSAPublicKey other
-        && other.getModulus().equals(publicKey.getModulus())
-        && other.getPublicExponent().equals(publicKey.getPublicExponent());
+    return MessageVerifier.certifies(certificate, publicKey);
+  }
+
+  SignatureAlgorithm algorithm() {
+    return KeyType.of(publicKey).algorithms().get(0);
+  }
+
+  AlgorithmIdentifier algorithmId() {
+    return publicKey instanceof RSAPublicKey ? Der.SHA256_WITH_RSA : Der.ED25519;
   }
 
   boolean signed(byte[] der) {

@@ -1,10 +1,10 @@
 package io.countersign.client.ca;
 
-import io.countersign.client.RingKey;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.PendingFile;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /** The calls that a CA makes to its ring. No answer is verified yet. */
 interface CaRing {
   /** Returns the keys in the verified configuration. */
-  List<RingKey> keys();
+  List<SigningKey> keys();
 
   /** Returns the limits that the devices enforce for a key. */
   AccessPolicy.Limits limits(String key);

@@ -1,8 +1,8 @@
 package io.countersign.client.ca;
 
-import io.countersign.client.RingKey;
 import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -51,7 +51,7 @@ public final class CertificateAuthority implements AutoCloseable {
   private static final int SERIAL_BITS = 126;
 
   private final CaRing ring;
-  private final RingKey ringKey;
+  private final SigningKey ringKey;
   private final CaKey key;
   private final CaDatabase database;
   private final Clock clock;
@@ -354,8 +354,8 @@ public final class CertificateAuthority implements AutoCloseable {
     return new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS);
   }
 
-  private static RingKey find(CaRing ring, String name) {
-    List<RingKey> keys = ring.keys();
+  private static SigningKey find(CaRing ring, String name) {
+    List<SigningKey> keys = ring.keys();
     return keys.stream()
         .filter(one -> one.name().equals(name))
         .findAny()
@@ -364,6 +364,6 @@ public final class CertificateAuthority implements AutoCloseable {
                 new IllegalArgumentException(
                     "the ring has no key '%s'; it has %s"
                         .formatted(
-                            Name.printable(name), keys.stream().map(RingKey::name).toList())));
+                            Name.printable(name), keys.stream().map(SigningKey::name).toList())));
   }
 }

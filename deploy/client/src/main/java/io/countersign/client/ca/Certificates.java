@@ -1,6 +1,7 @@
 package io.countersign.client.ca;
 
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.text.Printable;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
@@ -32,6 +33,7 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.NameConstraints;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x509.TBSCertificate;
 import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 import org.bouncycastle.util.IPAddress;
 
@@ -74,7 +76,13 @@ final class Certificates {
     List<Extension> extensions = caExtensions(pathLength);
     extensions.add(subjectKeyIdentifier(key.info()));
     return encode(
-        subject, subject, key.info(), serial, Validity.of(backdated(now), lifetime), extensions);
+        key,
+        subject,
+        subject,
+        key.info(),
+        serial,
+        Validity.of(backdated(now), lifetime),
+        extensions);
   }
 
   /**
@@ -137,6 +145,7 @@ final class Certificates {
     extensions.add(issuer.authorityKeyIdentifier());
     extensions.addAll(locations(options));
     return encode(
+        issuer.key(),
         issuer.name(),
         subject,
         request.key(),
@@ -286,6 +295,7 @@ final class Certificates {
   }
 
   private static byte[] encode(
+      CaKey signer,
       X500Name issuer,
       X500Name subject,
       SubjectPublicKeyInfo key,
@@ -294,7 +304,7 @@ final class Certificates {
       List<Extension> extensions) {
     V3TBSCertificateGenerator certificate = new V3TBSCertificateGenerator();
     certificate.setSerialNumber(new ASN1Integer(serial));
-    certificate.setSignature(Der.SHA256_WITH_RSA);
+    certificate.setSignature(signer.algorithmId());
     certificate.setIssuer(issuer);
     certificate.setStartDate(Der.time(validity.notBefore()));
     certificate.setEndDate(Der.time(validity.notAfter()));
@@ -309,7 +319,9 @@ final class Certificates {
   /** Reads a certificate as it will be read once it is signed, before anybody approves it. */
   static X509Certificate preview(byte[] content) {
     try {
-      return Der.certificate(Der.signed(content, new byte[1]));
+      boolean edwards = TBSCertificate.getInstance(content).getSignature().equals(Der.ED25519);
+      return Der.certificate(
+          Der.signed(content, new byte[edwards ? Ed25519Keys.SIGNATURE_BYTES : 1]));
     } catch (IllegalArgumentException e) {
       Throwable cause = e;
       while (cause.getCause() != null) {

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -109,7 +110,7 @@ final class CrlPlan implements Plan<RevocationList> {
 
   @Override
   public List<Prepared> prepare(Consumer<String> notes) throws InterruptedException {
-    Issuer issuer = database.issuer();
+    Issuer issuer = issuer();
     issuer.crlProblem().ifPresent(problem -> notes.accept("warning: " + problem));
     Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
     Instant thisUpdate = thisUpdate(now);
@@ -160,7 +161,30 @@ final class CrlPlan implements Plan<RevocationList> {
     }
     previous = Optional.empty(); // Frees its memory for the request.
     String name = "CRL " + number + " of " + Names.text(issuer.name());
-    return List.of(Plan.item(name, "crl", content, Map.of(NUMBER, number.toString())));
+    return List.of(
+        Plan.item(database.key(), name, "crl", content, Map.of(NUMBER, number.toString())));
+  }
+
+  /** A CA for OpenSSH alone has no certificate. An unsigned one supplies the name for its CRLs. */
+  private Issuer issuer() throws InterruptedException {
+    CaKey key = database.key();
+    if (ring.keys().stream()
+        .noneMatch(
+            one ->
+                one.name().equals(key.name())
+                    && one.purposes().contains("ssh")
+                    && !one.purposes().contains("x509"))) {
+      return database.issuer();
+    }
+    byte[] content =
+        Certificates.root(
+            key,
+            Names.subject("CN=SSH CA " + key.name()),
+            options.lifetime(),
+            OptionalInt.empty(),
+            BigInteger.ONE,
+            clock.instant());
+    return new Issuer(key, List.of(Certificates.preview(content)));
   }
 
   /** Returns a time that is backdated, but not before the previous CRL: verifiers pick by it. */

@@ -2,6 +2,7 @@ package io.countersign.client.ca;
 
 import io.countersign.client.ca.internal.DerFiles;
 import io.countersign.client.ca.internal.NameText;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.x509.CertificateParser;
 import io.countersign.protocol.internal.x509.ChainCertificates;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -18,6 +19,7 @@ import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.DERSequenceGenerator;
+import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.Certificate;
@@ -30,7 +32,15 @@ final class Der {
   static final AlgorithmIdentifier SHA256_WITH_RSA =
       new AlgorithmIdentifier(PKCSObjectIdentifiers.sha256WithRSAEncryption, DERNull.INSTANCE);
 
+  static final AlgorithmIdentifier ED25519 =
+      new AlgorithmIdentifier(EdECObjectIdentifiers.id_Ed25519);
+
   private Der() {}
+
+  /** Returns the algorithm of a CA's signature. None of RSA is as short as one of Ed25519. */
+  static AlgorithmIdentifier algorithmOf(byte[] signature) {
+    return signature.length == Ed25519Keys.SIGNATURE_BYTES ? ED25519 : SHA256_WITH_RSA;
+  }
 
   static byte[] of(ASN1Encodable value) {
     try {
@@ -90,7 +100,7 @@ final class Der {
     try {
       DERSequenceGenerator sequence = new DERSequenceGenerator(out);
       sequence.getRawOutputStream().write(toBeSigned);
-      sequence.addObject(SHA256_WITH_RSA);
+      sequence.addObject(algorithmOf(signature));
       sequence.addObject(new DERBitString(signature));
       sequence.close();
     } catch (IOException e) {

@@ -1,8 +1,8 @@
 package io.countersign.client.ca;
 
 import io.countersign.client.ClientException;
-import io.countersign.client.RingKey;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.internal.Bound;
 import io.countersign.protocol.internal.policy.NameLimits;
 import java.math.BigInteger;
@@ -65,7 +65,12 @@ record IssuePlan(
     describe(issuer, Certificates.preview(content), notes);
     String subject = request.subject().isEmpty() ? request.names().get(0) : request.subject();
     return List.of(
-        Plan.item(profile.name() + " certificate for " + subject, "x509", content, Map.of()));
+        Plan.item(
+            database.key(),
+            profile.name() + " certificate for " + subject,
+            "x509",
+            content,
+            Map.of()));
   }
 
   /** Says what the requester may not expect, while there is time to cancel. */
@@ -120,7 +125,7 @@ record IssuePlan(
     List<X509Certificate> chain = new ArrayList<>(database.issuer().chain());
     chain.add(0, Der.certificate(Der.signed(items.get(0).content(), signatures.get(0))));
     if (profile.kind() == Profile.INTERMEDIATE) {
-      for (RingKey other : ring.keys()) {
+      for (SigningKey other : ring.keys()) {
         CaKey subordinate = new CaKey(other.name(), other.publicKey());
         if (other.purposes().contains("x509") && subordinate.isSubjectOf(chain.get(0))) {
           notes.accept(install(Issuer.of(subordinate, chain)));

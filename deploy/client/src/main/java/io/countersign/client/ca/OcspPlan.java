@@ -57,6 +57,7 @@ record OcspPlan(
       if (seen.add(serial)) {
         items.add(
             Plan.item(
+                database.key(),
                 "OCSP response for " + serial.toString(16),
                 "ocsp",
                 OcspResponses.toBeSigned(

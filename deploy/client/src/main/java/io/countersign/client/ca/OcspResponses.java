@@ -68,7 +68,7 @@ final class OcspResponses {
     BasicOCSPResponse basic =
         new BasicOCSPResponse(
             ResponseData.getInstance(toBeSigned),
-            Der.SHA256_WITH_RSA,
+            Der.algorithmOf(signature),
             new DERBitString(signature),
             /* certs= */ null);
     return Der.of(

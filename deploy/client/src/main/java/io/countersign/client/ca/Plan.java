@@ -3,7 +3,6 @@ package io.countersign.client.ca;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,9 +37,9 @@ interface Plan<T> {
   T finish(List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
       throws InterruptedException;
 
-  static Prepared item(String name, String purpose, byte[] content, Map<String, String> state) {
-    return new Prepared(
-        ToBeSigned.of(name, purpose, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, content), state);
+  static Prepared item(
+      CaKey key, String name, String purpose, byte[] content, Map<String, String> state) {
+    return new Prepared(ToBeSigned.of(name, purpose, key.algorithm(), content), state);
   }
 
   static String digest(byte[] bytes) {

@@ -1,13 +1,13 @@
 package io.countersign.client.ca;
 
 import io.countersign.client.ClientException;
-import io.countersign.client.RingKey;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Batches;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -24,7 +24,7 @@ record RemoteRing(RingAccess access) implements CaRing {
   private static final int CONFLICT = 409;
 
   @Override
-  public List<RingKey> keys() {
+  public List<SigningKey> keys() {
     return access.ring().keys().stream()
         .filter(key -> !key.deleted() && !key.name().equals(RingRecord.SWA))
         .filter(key -> !key.record().unwraps())

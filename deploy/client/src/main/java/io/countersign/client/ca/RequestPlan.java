@@ -22,7 +22,7 @@ record RequestPlan(CaKey key, X500Name name, String purpose, boolean ca) impleme
   public List<Prepared> prepare(Consumer<String> notes) {
     byte[] content = Certificates.request(key, name, ca);
     return List.of(
-        Plan.item("certificate request of " + Names.text(name), purpose, content, Map.of()));
+        Plan.item(key, "certificate request of " + Names.text(name), purpose, content, Map.of()));
   }
 
   @Override

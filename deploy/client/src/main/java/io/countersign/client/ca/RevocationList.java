@@ -130,7 +130,7 @@ public final class RevocationList {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       DERSequenceGenerator list = new DERSequenceGenerator(out);
       list.addObject(new ASN1Integer(BigInteger.ONE)); // Version 2.
-      list.addObject(Der.SHA256_WITH_RSA);
+      list.addObject(issuer.key().algorithmId());
       list.addObject(issuer.name());
       list.addObject(Der.time(thisUpdate));
       list.addObject(Der.time(nextUpdate));

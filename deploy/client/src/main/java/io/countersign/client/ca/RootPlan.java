@@ -64,7 +64,9 @@ record RootPlan(
     }
     byte[] content =
         Certificates.root(database.key(), name, lifetime, length, serial, clock.instant());
-    return List.of(Plan.item("root certificate of " + Names.text(name), "x509", content, Map.of()));
+    return List.of(
+        Plan.item(
+            database.key(), "root certificate of " + Names.text(name), "x509", content, Map.of()));
   }
 
   @Override

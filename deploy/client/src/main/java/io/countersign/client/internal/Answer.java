@@ -6,7 +6,7 @@ import io.countersign.client.SigningResult;
 import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -51,7 +51,7 @@ public record Answer(RequestStatus status, Octets signature, Octets json) {
    *
    * @throws ClientException with code {@code bad-signature} if it does not verify
    */
-  public SigningResult verified(RSAPublicKey key, ToBeSigned toBeSigned) {
+  public SigningResult verified(PublicKey key, ToBeSigned toBeSigned) {
     if (isSigned() && !toBeSigned.isSignedBy(key, signature)) {
       throw badSignature();
     }

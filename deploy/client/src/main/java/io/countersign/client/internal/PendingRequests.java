@@ -6,12 +6,14 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.MandateEnd;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
@@ -92,6 +94,13 @@ public final class PendingRequests {
 
     /** Returns true if the bytes are a valid signature of the document under the key. */
     public boolean isSignedBy(Octets signature) {
+      if (KeyType.of(key) == KeyType.ED25519) {
+        return content
+            .filter(
+                message ->
+                    MessageVerifier.verify(key.verificationKey(), algorithm, message, signature))
+            .isPresent();
+      }
       return SignatureVerifier.verify(
           key.modulus(), key.publicExponent(), algorithm, digest, signature);
     }

@@ -11,6 +11,9 @@ import java.util.Optional;
  * @param state what the second half needs besides the signature; it is stored in a public file
  */
 public record Prepared(ToBeSigned toBeSigned, Map<String, String> state) {
+  /** A text in the state that the key signs next, appended to its first signature. */
+  public static final String COMMENT = "trusted-comment";
+
   /** The key in the state of a sentence that the requester should read. */
   public static final String NOTICE = "notice";
 

@@ -2,12 +2,18 @@ package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
+import io.countersign.client.Outcome;
+import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,10 +76,37 @@ public record PreparedRequest(
   /** Returns the submission of a request that has one item. */
   public SigningOperation.Submission submission(RingAccess access, Optional<String> grant) {
     ToBeSigned item = items.get(0).toBeSigned();
-    RSAPublicKey key = access.keySet(request.request().key()).publicKey();
-    return (wait, seen) ->
-        Reply.verified(
-            access.submitter().run(request, item.content(), grant, wait, seen), key, item);
+    PublicKey key = access.keySet(request.request().key()).verificationKey();
+    return (wait, seen) -> {
+      Deadline end = Deadline.after(wait);
+      Reply first =
+          Reply.verified(
+              access.submitter().run(request, item.content(), grant, wait, seen), key, item);
+      if (!first.isDone() || !items.get(0).state().containsKey(Prepared.COMMENT)) {
+        return first;
+      }
+      Reply second =
+          SigningOperation.of(access.submitter(), comment(access, first.signature()), grant)
+              .run(end.remaining(), seen);
+      return second.isDone()
+          ? new Reply(Outcome.DONE, List.of(first.answer(), second.answer()))
+          : second;
+    };
+  }
+
+  /** Returns the second request of a format that signs its first signature with a comment. */
+  private PendingRequests.Spec comment(RingAccess access, Octets signature) {
+    SigningRequest first = request.request();
+    byte[] text = items.get(0).state(Prepared.COMMENT).getBytes(StandardCharsets.UTF_8);
+    byte[] message =
+        ByteBuffer.allocate(signature.length() + text.length)
+            .put(signature.asBuffer())
+            .put(text)
+            .array();
+    return access.spec(
+        first.key(),
+        ToBeSigned.of(first.name(), first.purpose(), first.algorithm(), message),
+        SigningOptions.DEFAULT.withNote(first.note()));
   }
 
   /**

@@ -5,7 +5,8 @@ import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningResult;
 import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.security.interfaces.RSAPublicKey;
+import java.io.ByteArrayOutputStream;
+import java.security.PublicKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -34,7 +35,7 @@ public record Reply(Outcome outcome, List<Answer> answers) {
   }
 
   /** As {@link #verified(Answer, Predicate)}, for a signature of these bytes under this key. */
-  public static Reply verified(Answer answer, RSAPublicKey key, ToBeSigned toBeSigned) {
+  public static Reply verified(Answer answer, PublicKey key, ToBeSigned toBeSigned) {
     return verified(answer, signature -> toBeSigned.isSignedBy(key, signature));
   }
 
@@ -75,6 +76,14 @@ public record Reply(Outcome outcome, List<Answer> answers) {
       throw new IllegalStateException("request " + id() + " has no signature: it is " + outcome);
     }
     return answer().signature();
+  }
+
+  /** Returns the signatures of all answers, one after another. */
+  public Octets signatures() {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    all.writeBytes(signature().toByteArray());
+    answers.stream().skip(1).forEach(one -> all.writeBytes(one.signature().toByteArray()));
+    return Octets.of(all.toByteArray());
   }
 
   /**

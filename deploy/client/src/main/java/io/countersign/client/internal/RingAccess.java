@@ -2,7 +2,6 @@ package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
 import io.countersign.client.RequestStatus;
-import io.countersign.client.RingKey;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.SigningResult;
 import io.countersign.client.ToBeSigned;
@@ -197,9 +196,8 @@ public final class RingAccess implements AutoCloseable {
   }
 
   /** As {@link #keySet}. */
-  public RingKey key(String name) {
-    Ring.KeySet key = keySet(name);
-    return new RingKey(name, key.publicKey(), key.record().purposes().names(), ring.added(key));
+  public SigningKey key(String name) {
+    return SigningKey.of(ring, keySet(name));
   }
 
   /** Returns the parameters of a request, for {@link #pending}. */
@@ -236,10 +234,10 @@ public final class RingAccess implements AutoCloseable {
 
   /** Returns a signer that waits this long for each signature. */
   public Signer signer(String name, SigningOptions options, Duration wait) {
-    RingKey key = key(name);
+    SigningKey key = key(name);
     return new Signer() {
       @Override
-      public RingKey key() {
+      public SigningKey key() {
         return key;
       }
 

@@ -1,14 +1,13 @@
 package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
-import io.countersign.client.RingKey;
 import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 
 /** Something that signs with one key: a ring, or a local key in a test. */
 public interface Signer {
-  RingKey key();
+  SigningKey key();
 
   /**
    * Returns the verified signature.

@@ -22,7 +22,7 @@ public final class SigningOperation {
   /** The step that sends or repeats the request, waits, and verifies the answer. */
   @FunctionalInterface
   public interface Submission {
-    Reply send(Duration wait, Consumer<Answer> seen) throws InterruptedException;
+    Reply send(Duration wait, Consumer<Answer> seen) throws IOException, InterruptedException;
   }
 
   /** The step that makes a result safe, for example by writing it to a file. */

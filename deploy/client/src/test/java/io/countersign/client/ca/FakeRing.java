@@ -2,12 +2,12 @@ package io.countersign.client.ca;
 
 import io.countersign.client.ClientException;
 import io.countersign.client.RequestStatus;
-import io.countersign.client.RingKey;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.LocalSigner;
 import io.countersign.client.internal.PendingFile;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -43,11 +43,11 @@ final class FakeRing implements CaRing {
   private final Map<String, List<Answer>> answers = new HashMap<>();
 
   @Override
-  public List<RingKey> keys() {
+  public List<SigningKey> keys() {
     return SIGNERS.entrySet().stream()
         .map(
             one ->
-                new RingKey(
+                new SigningKey(
                     one.getKey(),
                     one.getValue().key().publicKey(),
                     List.of("x509", "crl", "ocsp", "csr"),

@@ -1,6 +1,5 @@
 package io.countersign.client.internal;
 
-import io.countersign.client.RingKey;
 import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -39,8 +38,8 @@ public final class LocalSigner implements Signer {
   }
 
   @Override
-  public RingKey key() {
-    return new RingKey(
+  public SigningKey key() {
+    return new SigningKey(
         "main",
         (RSAPublicKey) pair.getPublic(),
         List.of("document", "x509", "crl", "ocsp", "csr", "cms", "jws", "timestamp"),

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
@@ -91,16 +92,16 @@ public final class RoomScript {
     lines.add("RING " + plan.ring());
     for (PlanKey key : plan.keys()) {
       lines.add(
-          "  key %s: RSA-%d for %s, any %d of %s; mode %s; agents needed: %s%s%s%s"
+          "  key %s: %s for %s, any %d of %s; mode %s; agents needed: %s%s%s%s"
               .formatted(
                   key.name(),
-                  key.bits(),
+                  KeyType.describe(key.bits()),
                   key.purposes(),
                   key.threshold(),
                   String.join(", ", key.devices()),
                   String.join(" and ", key.algorithms().keySet()),
                   quorums(key),
-                  "; dealt by " + plan.leadOf(key),
+                  key.hasDealer() ? "; dealt by " + plan.leadOf(key) : "; no dealer",
                   key.digestOnly() && key.purposes().contains(Purposes.DOCUMENT)
                       ? "; SIGNS ANY BYTES, ALSO BY DIGEST"
                       : "",
@@ -224,8 +225,10 @@ public final class RoomScript {
             + " reads the words aloud; everyone checks them on their own screen, then types yes.");
     more("Anyone who sees different words or an unknown party types no, which ends the ceremony.");
     step(
-        "EVERYBODY waits. %s generates primes, which takes minutes, deals the shares, and erases the key."
-            .formatted(String.join(", then ", plan.leads())));
+        plan.leads().isEmpty()
+            ? "EVERYBODY waits. The devices generate the keys together."
+            : "EVERYBODY waits. %s generates primes, which takes minutes, deals the shares, and erases the key."
+                .formatted(String.join(", then ", plan.leads())));
     if (plan.addsKeys()) {
       furtherKeys();
       return;

@@ -5,10 +5,10 @@ import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +17,6 @@ import java.util.Map;
  * Reads the {@code keys} entries of a ring file: the keys to deal, and who may approve for them.
  */
 final class KeyFields {
-  private static final List<String> ALGORITHMS =
-      Arrays.stream(SignatureAlgorithm.values()).map(SignatureAlgorithm::label).toList();
 
   private final int version;
   private final List<String> devices;
@@ -38,12 +36,18 @@ final class KeyFields {
   PlanKey read(Fields fields) {
     String name = fields.text("name");
     Purposes purposes = purposes(name, fields);
-    int bits = fields.number("bits");
+    KeyType type = type(name, fields);
+    int bits =
+        type == KeyType.RSA || fields.has("bits") ? fields.number("bits") : KeyType.ED25519_BITS;
     int threshold = fields.number("threshold");
     List<String> modes =
         fields.has("modes") ? fields.texts("modes") : List.of(SigningMode.PARALLEL.label());
-    String family = fields.has("family") ? fields.text("family") : "";
-    List<String> allowed = fields.has("algorithms") ? fields.texts("algorithms") : ALGORITHMS;
+    String family =
+        type == KeyType.ED25519
+            ? Family.FROST.label()
+            : fields.has("family") ? fields.text("family") : "";
+    List<String> allowed =
+        fields.has("algorithms") ? fields.texts("algorithms") : type.algorithmLabels();
     List<String> holders = fields.has("devices") ? fields.texts("devices") : devices;
     int quorum = fields.number("quorum");
     if (fields.has("agents")) {
@@ -79,6 +83,15 @@ final class KeyFields {
         digestOnly,
         lead,
         existing);
+  }
+
+  private KeyType type(String key, Fields fields) {
+    try {
+      return fields.has("type") ? KeyType.parse(fields.text("type")) : KeyType.RSA;
+    } catch (IllegalArgumentException e) {
+      problem(key, String.valueOf(e.getMessage()));
+      return KeyType.RSA;
+    }
   }
 
   private Purposes purposes(String key, Fields fields) {

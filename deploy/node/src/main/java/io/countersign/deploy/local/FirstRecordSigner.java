@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.FirstSignature;
@@ -20,7 +21,6 @@ import java.security.SecureRandom;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.RSAPublicKeySpec;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +33,7 @@ import java.util.Set;
 final class FirstRecordSigner {
   static final String MAIN = "main";
 
-  private static final List<String> ALGORITHMS =
-      Arrays.stream(SignatureAlgorithm.values()).map(SignatureAlgorithm::label).toList();
+  private static final List<String> ALGORITHMS = KeyType.RSA.algorithmLabels();
 
   private final RingPlan plan;
   private final List<RingRecord.PartyEntry> devices;

@@ -9,14 +9,14 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -38,8 +38,6 @@ public final class LocalPlan {
 
   private static final Duration VALIDITY = Duration.ofDays(825);
   private static final int NONCE_BYTES = 16;
-  private static final List<String> ALGORITHMS =
-      Arrays.stream(SignatureAlgorithm.values()).map(SignatureAlgorithm::label).toList();
 
   private final RingPlan shape;
   private final Optional<Main> main;
@@ -55,6 +53,10 @@ public final class LocalPlan {
    * @param modes allowed signing modes
    */
   public record Main(int bits, List<SigningMode> modes, PlanKey.Existing existing) {
+    /** An Ed25519 key, which the devices generate together. */
+    public static final Main ED25519 =
+        new Main(KeyType.ED25519_BITS, List.of(SigningMode.PARALLEL), PlanKey.Existing.NONE);
+
     public Main {
       modes = List.copyOf(modes);
     }
@@ -203,7 +205,8 @@ public final class LocalPlan {
 
   private PlanKey key(String name, String purpose, Main what) {
     Map<String, List<String>> algorithms = new LinkedHashMap<>();
-    what.modes().forEach(mode -> algorithms.put(mode.label(), ALGORITHMS));
+    KeyType type = what.equals(Main.ED25519) ? KeyType.ED25519 : KeyType.RSA;
+    what.modes().forEach(mode -> algorithms.put(mode.label(), type.algorithmLabels()));
     Map<String, Integer> quorums = new LinkedHashMap<>();
     shape.devices().forEach(device -> quorums.put(device, RingPlan.QUORUM));
     return new PlanKey(
@@ -212,6 +215,7 @@ public final class LocalPlan {
         what.bits(),
         shape.threshold().t(),
         algorithms,
+        type == KeyType.ED25519 ? Family.FROST.label() : "",
         shape.devices(),
         quorums,
         name.equals(MAIN), // Documents too large to send are signed by their digest.

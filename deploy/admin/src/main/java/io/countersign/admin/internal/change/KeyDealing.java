@@ -16,7 +16,10 @@ import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.Roster;
+import io.countersign.protocol.evidence.internal.Versions;
+import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,10 +50,15 @@ public final class KeyDealing {
     this.before = DealtKeys.of(file, updater.session().keys().records());
   }
 
-  /**
-   * Prepares a key of purpose unwrap or licence, with the admin key's size, devices and quorums.
-   */
+  /** Prepares an RSA key with the admin key's size, devices and quorums. */
   public static KeyDealing ofPurpose(RingUpdater updater, Path home, String name, String purpose)
+      throws IOException {
+    return of(updater, home, name, KeyType.RSA, Purposes.ofField(purpose));
+  }
+
+  /** Prepares a key of any type in the same way. */
+  public static KeyDealing of(
+      RingUpdater updater, Path home, String name, KeyType type, Purposes purposes)
       throws IOException {
     Ring ring = updater.ring();
     Ring.KeySet like = ring.swa();
@@ -61,7 +69,7 @@ public final class KeyDealing {
         ring = "%s"
         lead = "%s"
         keys = [{
-          name = "%s", purpose = %s, bits = %d, threshold = %d, quorum = %d
+          name = "%s", purpose = %s, %s, threshold = %d, quorum = %d
           devices = ["%s"]
         }]
         """
@@ -69,15 +77,19 @@ public final class KeyDealing {
                 ring.name(),
                 devices.get(0),
                 Name.require("key", name),
-                purpose,
-                like.modulusBits(),
+                purposes.names().size() == 1 ? purposes.field() : '"' + purposes.field() + '"',
+                type == KeyType.RSA ? "bits = " + like.modulusBits() : "type = ed25519",
                 like.record().threshold(),
                 devices.stream().mapToInt(device -> ring.quorum(like, device)).min().orElseThrow(),
                 String.join("\", \"", devices));
     Path file = PrivateFiles.folder(updater.folder().run()).resolve(name + ".conf");
     PrivateFiles.replace(file, text);
     String does =
-        purpose.equals(Purposes.UNWRAP) ? "unwraps secrets and never signs" : "signs only licences";
+        switch (purposes.field()) {
+          case Purposes.UNWRAP -> "unwraps secrets and never signs";
+          case Purposes.LICENCE -> "signs only licences";
+          default -> "is for " + purposes;
+        };
     updater.progress("generating the key " + name + ", which " + does);
     return new KeyDealing(
         updater, new FurtherKeys(home, ring, line -> {}, Clock.systemUTC()), file);
@@ -97,6 +109,9 @@ public final class KeyDealing {
     Path transcript = before.transcript().read().map(Path::of).filter(Files::exists).orElse(null);
     if (transcript == null) {
       Plan plan = checked(further.plan(file), updater);
+      if (!plan.keys().stream().allMatch(PlanKey::hasDealer) && !Sodium.isUsable()) {
+        throw new AdminException(Reason.LOCAL, Sodium.MISSING);
+      }
       CeremonyFailure.requireNone(further.deal(plan));
       transcript = further.transcript(plan);
       dealt.accept(transcript);
@@ -126,8 +141,12 @@ public final class KeyDealing {
   }
 
   /** Requires the record version that a key's purposes need. */
-  public static void requireVersion(String key, Purposes purposes, RingUpdater updater)
+  public static void requireVersion(
+      String key, KeyType type, Purposes purposes, RingUpdater updater)
       throws IOException, InterruptedException {
+    if (type.recordVersion(purposes) > 2) {
+      updater.requireVersion(Versions.PROOFS, "of the type or purposes of key " + key);
+    }
     updater.requireVersion(
         purposes.contains(Purposes.UNWRAP) || purposes.contains(Purposes.LICENCE)
             ? AccessPolicy.RECORD_VERSION
@@ -155,7 +174,8 @@ public final class KeyDealing {
       }
     }
     for (PlanKey key : plan.keys()) {
-      requireVersion(key.name(), key.purposes(), updater);
+      requireVersion(
+          key.name(), key.hasDealer() ? KeyType.RSA : KeyType.ED25519, key.purposes(), updater);
     }
     long json =
         Json.write(ring.record()).length + added.stream().mapToLong(PublicDataSize::of).sum();

@@ -24,6 +24,9 @@ record Version4(Ring ring, Configuration next, RecordReaders readers, Listener l
    */
   Optional<String> reason(RingRecord present, boolean begun)
       throws IOException, InterruptedException {
+    if (next.keyRecords().stream().anyMatch(key -> key.v() > 2)) {
+      return Optional.of("it has an Ed25519 key, or one of purpose ssh");
+    }
     if (LimitTerms.namesPrincipals(next.policy())) {
       return Optional.of("it has a rule for user principal names");
     }

@@ -54,7 +54,7 @@ public final class EvidenceFiles {
   }
 
   public static Subject subject(Document document) {
-    return new Subject(document.size(), document::digest);
+    return new Subject(document.size(), document::digest, document::content);
   }
 
   /**

@@ -1,8 +1,11 @@
 package io.countersign.admin.internal.file;
 
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import java.io.IOException;
 import java.security.NoSuchAlgorithmException;
+import java.security.spec.KeySpec;
 import java.security.spec.RSAPublicKeySpec;
+import java.security.spec.X509EncodedKeySpec;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1Sequence;
@@ -10,6 +13,7 @@ import org.bouncycastle.asn1.pkcs.CertificationRequest;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x509.Certificate;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.crypto.params.Ed25519PublicKeyParameters;
 import org.bouncycastle.crypto.params.RSAKeyParameters;
 import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 
@@ -20,8 +24,12 @@ import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 final class KeyStructures {
   private KeyStructures() {}
 
-  static RSAPublicKeySpec fromOpenSsh(byte[] blob) {
-    RSAKeyParameters key = (RSAKeyParameters) OpenSSHPublicKeyUtil.parsePublicKey(blob);
+  static KeySpec fromOpenSsh(byte[] blob) {
+    var parsed = OpenSSHPublicKeyUtil.parsePublicKey(blob);
+    if (parsed instanceof Ed25519PublicKeyParameters edwards) {
+      return new X509EncodedKeySpec(Ed25519Keys.of(edwards.getEncoded()).getEncoded());
+    }
+    RSAKeyParameters key = (RSAKeyParameters) parsed;
     return new RSAPublicKeySpec(key.getModulus(), key.getExponent());
   }
 
@@ -30,13 +38,16 @@ final class KeyStructures {
     return keyInfo(ASN1Sequence.getInstance(der)).getEncoded();
   }
 
-  static RSAPublicKeySpec fromDer(byte[] der) throws IOException, NoSuchAlgorithmException {
+  static KeySpec fromDer(byte[] der) throws IOException, NoSuchAlgorithmException {
     ASN1Sequence value = ASN1Sequence.getInstance(der);
     if (value.getObjectAt(0) instanceof ASN1Integer) {
       var key = org.bouncycastle.asn1.pkcs.RSAPublicKey.getInstance(value);
       return new RSAPublicKeySpec(key.getModulus(), key.getPublicExponent());
     }
     SubjectPublicKeyInfo info = keyInfo(value);
+    if (Ed25519Keys.isEd25519(info.getEncoded())) {
+      return new X509EncodedKeySpec(info.getEncoded());
+    }
     ASN1ObjectIdentifier algorithm = info.getAlgorithm().getAlgorithm();
     if (!algorithm.equals(PKCSObjectIdentifiers.rsaEncryption)
         && !algorithm.equals(PKCSObjectIdentifiers.id_RSASSA_PSS)) {

@@ -5,10 +5,12 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.ECKey;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.OpenPgpKey;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.InvalidKeySpecException;
+import java.security.spec.KeySpec;
 import java.security.spec.RSAPublicKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
@@ -28,9 +31,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Files of RSA public keys. Written as PEM ({@code SubjectPublicKeyInfo}), the form that openssl
- * reads. Read from that, PKCS#1, a certificate or a certificate request, each as PEM, DER or bare
- * base64, and from an OpenSSH line, a JWK or an OpenPGP key.
+ * Files of RSA and Ed25519 public keys. Written as PEM ({@code SubjectPublicKeyInfo}), the form
+ * that openssl reads. Read from that, PKCS#1, a certificate or a certificate request, each as PEM,
+ * DER or bare base64, and from an OpenSSH line, a JWK, an OpenPGP or a minisign key.
  */
 public final class PublicKeyFile {
   private static final Pattern PEM =
@@ -39,7 +42,8 @@ public final class PublicKeyFile {
               + " REQUEST)?)-----([^-]+)");
   private static final Pattern ONLY_KEY =
       Pattern.compile("-----BEGIN PUBLIC KEY-----([^-]+)-----END PUBLIC KEY-----\\s*");
-  private static final Pattern OPENSSH = Pattern.compile("\\s*ssh-rsa\\s+([A-Za-z0-9+/=]+)");
+  private static final Pattern OPENSSH =
+      Pattern.compile("\\s*ssh-(?:rsa|ed25519)\\s+([A-Za-z0-9+/=]+)");
 
   /** Control characters, of which DER's tags are some. Its first byte is the digit 0. */
   private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08]");
@@ -51,24 +55,28 @@ public final class PublicKeyFile {
   /**
    * Reads the first key in the file.
    *
-   * @throws AdminException if the file holds no RSA public key
+   * @throws AdminException if the file holds no such public key
    */
-  public static RSAPublicKey read(Path file) throws IOException {
+  public static PublicKey read(Path file) throws IOException {
     byte[] bytes = TextFile.bytes(file, MAX_BYTES);
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     try {
       KeyFactory rsa = KeyFactory.getInstance("RSA");
-      Optional<PublicKey> usual = inUsualForm(text, rsa);
-      return (RSAPublicKey)
-          (usual.isPresent() ? usual.get() : rsa.generatePublic(numbers(text, bytes)));
+      Optional<PublicKey> usual = inUsualForm(text, rsa).or(() -> MinisignFormat.readKey(text));
+      if (usual.isPresent()) {
+        return usual.get();
+      }
+      KeySpec spec = numbers(text, bytes);
+      return (spec instanceof RSAPublicKeySpec ? rsa : KeyFactory.getInstance("Ed25519"))
+          .generatePublic(spec);
     } catch (GeneralSecurityException | IOException | RuntimeException | StackOverflowError e) {
       // The ASN.1 library throws many unchecked exception types for unexpected structures.
       String cause =
           e instanceof NoSuchAlgorithmException
-              ? "holds a key that is not RSA"
+              ? "holds a key that is not RSA or Ed25519"
               : text.contains("PRIVATE KEY-----")
                   ? "holds a private key"
-                  : "holds no RSA public key, or a damaged one";
+                  : "holds no RSA or Ed25519 public key, or a damaged one";
       throw new AdminException(
           Reason.LOCAL,
           "%s %s: give the public key or a certificate, such as 'countersign key public' prints"
@@ -97,9 +105,17 @@ public final class PublicKeyFile {
         | IOException
         | RuntimeException
         | StackOverflowError notEc) {
-      return read(file);
+      return readRsa(file);
     }
-    return read(file);
+    return readRsa(file);
+  }
+
+  private static PublicKey readRsa(Path file) throws IOException {
+    if (read(file) instanceof RSAPublicKey rsa) {
+      return rsa;
+    }
+    throw new AdminException(
+        Reason.LOCAL, file + " holds an Ed25519 key, which cannot encrypt: give an RSA or EC key");
   }
 
   /** Reads a file that holds only what {@link #pem(Ring.KeySet)} writes, which needs no library. */
@@ -116,7 +132,7 @@ public final class PublicKeyFile {
     }
   }
 
-  private static RSAPublicKeySpec numbers(String text, byte[] bytes)
+  private static KeySpec numbers(String text, byte[] bytes)
       throws IOException, NoSuchAlgorithmException {
     // The format is settled first: a certificate or a JWK may contain text that spells another key.
     if (text.startsWith("0") && BINARY.matcher(text).find()) {
@@ -124,6 +140,10 @@ public final class PublicKeyFile {
     }
     if (text.stripLeading().startsWith("{")) {
       JsonNode jwk = Json.reader(JsonNode.class).readTree(bytes);
+      if (jwk.path("crv").asText().equals("Ed25519")) {
+        return new X509EncodedKeySpec(
+            Ed25519Keys.of(Base64.getUrlDecoder().decode(jwk.required("x").asText())).getEncoded());
+      }
       return new RSAPublicKeySpec(unsigned(jwk.required("n")), unsigned(jwk.required("e")));
     }
     if (OpenPgpKey.isKeyFile(bytes)) {
@@ -145,7 +165,7 @@ public final class PublicKeyFile {
   }
 
   public static String pem(Ring.KeySet key) {
-    return pem("PUBLIC KEY", key.publicKey().getEncoded());
+    return pem("PUBLIC KEY", key.verificationKey().getEncoded());
   }
 
   /** Encodes a PEM block (RFC 7468). */

@@ -6,6 +6,7 @@ import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.KeyType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +37,8 @@ public record KeyAddition(Optional<String> unlock) {
   public ChangeResult add(Outcome made, RingUpdater updater)
       throws IOException, InterruptedException {
     for (Outcome.FurtherKey key : made.further()) {
-      KeyDealing.requireVersion(key.record().name(), key.record().purposes(), updater);
+      KeyDealing.requireVersion(
+          key.record().name(), KeyType.of(key.record()), key.record().purposes(), updater);
     }
     Session session = updater.session();
     return updater.apply(

@@ -37,9 +37,14 @@ public final class TemporaryRing {
    */
   public RingFolder create(RingPlan plan, Listener details)
       throws IOException, InterruptedException {
+    return create(plan, LocalPlan.Main.fresh(plan), details);
+  }
+
+  /** Creates the ring with this document key. */
+  public RingFolder create(RingPlan plan, LocalPlan.Main main, Listener details)
+      throws IOException, InterruptedException {
     try {
-      return new RingMaking(home, details::progress, Clock.systemUTC())
-          .make(plan, LocalPlan.Main.fresh(plan));
+      return new RingMaking(home, details::progress, Clock.systemUTC()).make(plan, main);
     } finally {
       made.countDown();
     }

@@ -18,7 +18,7 @@ import io.countersign.protocol.offline.EvidenceReport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,7 +85,7 @@ record FormatEvidence(String sentence, EvidenceReport report) {
                 input.content()));
   }
 
-  private static RSAPublicKey key(Ring ring, EvidenceReport report) {
-    return ring.key(report.findings().request().key()).orElseThrow().publicKey();
+  private static PublicKey key(Ring ring, EvidenceReport report) {
+    return ring.key(report.findings().request().key()).orElseThrow().verificationKey();
   }
 }

@@ -76,7 +76,7 @@ public final class FormatJob implements FileJob {
   @Override
   public void attach(Prepared prepared, Reply signed) throws IOException, InterruptedException {
     if (!written) {
-      target.signature().writeStaged(file -> signing.attach(prepared, signed.signature(), file));
+      target.signature().writeStaged(file -> signing.attach(prepared, signed.signatures(), file));
     }
     VerifiedEvidence.save(session, prepared.toBeSigned(), signed, target);
   }

@@ -9,6 +9,7 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -27,7 +28,8 @@ public record RawJob(
       Ring.KeySet key, String name, Document read, SignatureAlgorithm algorithm, boolean enclose) {
     String purpose = SigningRule.purposeFor(key.record(), read.content());
     boolean needed =
-        !(RequestKind.of(purpose) == RequestKind.DOCUMENT && key.record().signsAnything());
+        KeyType.of(key) == KeyType.ED25519
+            || !(RequestKind.of(purpose) == RequestKind.DOCUMENT && key.record().signsAnything());
     return new ToBeSigned(
         name,
         purpose,
@@ -71,6 +73,6 @@ public record RawJob(
   }
 
   private boolean isSignature(Octets signature) {
-    return document.isSignedBy(session.key(key).publicKey(), signature);
+    return document.isSignedBy(session.key(key).verificationKey(), signature);
   }
 }

@@ -139,7 +139,8 @@ public final class SeveralFiles {
       throws InterruptedException {
     FileJob job = jobs.get(slot);
     Prepared prepared = pending.items().get(slot);
-    Reply outcome = Reply.verified(answer, session.key(key).publicKey(), prepared.toBeSigned());
+    Reply outcome =
+        Reply.verified(answer, session.key(key).verificationKey(), prepared.toBeSigned());
     return result(
         job,
         () -> {

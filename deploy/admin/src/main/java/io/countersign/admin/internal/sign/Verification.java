@@ -15,15 +15,20 @@ import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceLimits;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.TrustAnchor;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import io.countersign.protocol.internal.policy.LargeContent;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +46,7 @@ public final class Verification {
   private final TrustedRing ring;
 
   /** Read only once, because the file may be a pipe. */
-  private @Nullable RSAPublicKey givenKey;
+  private @Nullable PublicKey givenKey;
 
   /** The source of the trust anchor. Only evidence needs it. */
   @FunctionalInterface
@@ -138,11 +143,12 @@ public final class Verification {
             && Files.size(signatureFile) == signatureLength()
             && !file.equals("-")
             && Files.isRegularFile(Path.of(file))
-        ? Optional.of(new PlainSignature(givenKey(), Files.readAllBytes(signatureFile)))
+            && givenKey() instanceof RSAPublicKey rsa
+        ? Optional.of(new PlainSignature(rsa, Files.readAllBytes(signatureFile)))
         : Optional.empty();
   }
 
-  private RSAPublicKey givenKey() throws IOException {
+  private PublicKey givenKey() throws IOException {
     if (givenKey == null) {
       givenKey = PublicKeyFile.read(publicKey);
     }
@@ -150,7 +156,9 @@ public final class Verification {
   }
 
   private int signatureLength() throws IOException {
-    return (givenKey().getModulus().bitLength() + 7) / 8;
+    return givenKey() instanceof RSAPublicKey rsa
+        ? (rsa.getModulus().bitLength() + 7) / 8
+        : Ed25519Keys.SIGNATURE_BYTES;
   }
 
   private Result inFormat(FormatVerifier verifier, Optional<Path> document, boolean proven)
@@ -177,7 +185,9 @@ public final class Verification {
     Document read = EvidenceFiles.document(file);
     Subject document = EvidenceFiles.subject(read);
     try {
-      Octets signature = SignatureInput.read(signatureFile, length -> length % 128 == 0);
+      Octets signature =
+          SignatureInput.read(
+              signatureFile, length -> length % 128 == 0 || length == Ed25519Keys.SIGNATURE_BYTES);
       EvidenceFile given = EvidenceFiles.read(evidence);
       Ring then = EvidenceFiles.checked(() -> pin.verify(given.records()));
       EvidenceReport found =
@@ -205,12 +215,30 @@ public final class Verification {
                 "the signature has %d bytes, one of this key has %d: it was made with another key, or cut"
                     .formatted(bytes.length(), size)));
       }
-      PlainSignature signature = new PlainSignature(givenKey(), bytes.toByteArray());
+      if (!(givenKey() instanceof RSAPublicKey rsa)) {
+        return ed25519(document, bytes);
+      }
+      PlainSignature signature = new PlainSignature(rsa, bytes.toByteArray());
       Optional<String> algorithm = signature.verify(document);
       return algorithm.isPresent() ? good(algorithm.get()) : bad(signature);
     } catch (AdminException refused) {
       return failed(refused);
     }
+  }
+
+  private Result ed25519(InputStream document, Octets signature) throws IOException {
+    Octets message = Octets.of(document.readNBytes(LargeContent.MAX_BYTES));
+    if (document.read() >= 0) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "a raw Ed25519 signature is checked for at most 8 MiB: use 'openssl pkeyutl -verify -rawin'");
+    }
+    return MessageVerifier.verify(givenKey(), SignatureAlgorithm.ED25519, message, signature)
+        ? good("Ed25519")
+        : failed(
+            new VerificationException(
+                Kind.BAD_SIGNATURE,
+                "bad signature: the document or the signature was changed, or another key made it"));
   }
 
   private Result good(String algorithm) {

@@ -57,7 +57,7 @@ record VerifiedEvidence(Octets file, Findings findings) {
   static void save(SigningSession session, ToBeSigned bytes, Reply signed, SignatureOutput target)
       throws InterruptedException {
     if (target.evidence().isPresent()) {
-      Subject subject = new Subject(bytes.size(), algorithm -> bytes.digest());
+      Subject subject = new Subject(bytes.size(), algorithm -> bytes.digest(), bytes::content);
       target
           .evidence()
           .get()

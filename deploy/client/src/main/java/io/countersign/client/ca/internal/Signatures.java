@@ -1,11 +1,9 @@
 package io.countersign.client.ca.internal;
 
-import io.countersign.client.internal.DocumentDigests;
+import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import java.io.IOException;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import org.bouncycastle.asn1.ASN1BitString;
 import org.bouncycastle.asn1.ASN1InputStream;
 import org.bouncycastle.asn1.ASN1Sequence;
@@ -15,7 +13,7 @@ public final class Signatures {
   private Signatures() {}
 
   /** Returns true if the key signed the object, with any of the ring's algorithms. */
-  public static boolean isSignedBy(RSAPublicKey publicKey, byte[] der) {
+  public static boolean isSignedBy(PublicKey publicKey, byte[] der) {
     byte[] toBeSigned;
     Octets signature;
     try {
@@ -26,14 +24,7 @@ public final class Signatures {
       // Bouncy Castle reports a wrong structure with many unchecked types.
       return false;
     }
-    for (SignatureAlgorithm algorithm : SignatureAlgorithm.values()) {
-      Octets digest = DocumentDigests.hash(algorithm.hashAlgorithm(), toBeSigned);
-      if (SignatureVerifier.verify(
-          publicKey.getModulus(), publicKey.getPublicExponent(), algorithm, digest, signature)) {
-        return true;
-      }
-    }
-    return false;
+    return new SignedDer(Octets.of(toBeSigned), signature).isBy(publicKey);
   }
 
   /** Reads a sequence whose elements are parsed only when used, which keeps a large CRL small. */

@@ -3,11 +3,12 @@ package io.countersign.client.internal.cms;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.WithEvidence;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -81,7 +82,7 @@ public final class SignedDataReader {
   }
 
   /** Returns the name of the algorithm with which the key signed the document. */
-  static String verify(byte[] encoded, Path document, RSAPublicKey key) {
+  static String verify(byte[] encoded, Path document, PublicKey key) {
     boolean othersOnly = true;
     boolean weak = false;
     try {
@@ -92,7 +93,9 @@ public final class SignedDataReader {
         boolean pss =
             signer.getEncryptionAlgOID().equals(PKCSObjectIdentifiers.id_RSASSA_PSS.getId());
         if (hash != null && holds(signer, key)) {
-          return (pss ? "RSASSA-PSS-" : "RSASSA-PKCS1-v1_5-") + hash;
+          return Ed25519Keys.isEd25519(key)
+              ? "Ed25519"
+              : (pss ? "RSASSA-PSS-" : "RSASSA-PKCS1-v1_5-") + hash;
         }
         weak |= hash == null;
         othersOnly &= namesAnotherKey(data, signer, key);
@@ -112,7 +115,7 @@ public final class SignedDataReader {
             : "the document or the CMS signature was changed, or another key made it");
   }
 
-  private static boolean holds(SignerInformation signer, RSAPublicKey key) {
+  private static boolean holds(SignerInformation signer, PublicKey key) {
     try {
       return signer.verify(SignerVerifiers.of(signer).build(key));
     } catch (CMSException
@@ -123,7 +126,7 @@ public final class SignedDataReader {
   }
 
   private static boolean namesAnotherKey(
-      CMSSignedData data, SignerInformation signer, RSAPublicKey key) {
+      CMSSignedData data, SignerInformation signer, PublicKey key) {
     SubjectPublicKeyInfo own = SubjectPublicKeyInfo.getInstance(key.getEncoded());
     return data.getCertificates().getMatches(null).stream()
         .filter(signer.getSID()::match)

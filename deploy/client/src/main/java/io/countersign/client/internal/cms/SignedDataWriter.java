@@ -22,6 +22,7 @@ import org.bouncycastle.asn1.cms.IssuerAndSerialNumber;
 import org.bouncycastle.asn1.cms.SignedData;
 import org.bouncycastle.asn1.cms.SignerIdentifier;
 import org.bouncycastle.asn1.cms.SignerInfo;
+import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.Certificate;
@@ -104,6 +105,9 @@ public final class SignedDataWriter {
   }
 
   static AlgorithmIdentifier scheme(SignatureAlgorithm algorithm) {
+    if (algorithm == SignatureAlgorithm.ED25519) {
+      return new AlgorithmIdentifier(EdECObjectIdentifiers.id_Ed25519);
+    }
     return algorithm.isPss()
         ? new DefaultSignatureAlgorithmIdentifierFinder()
             .find(algorithm.hashAlgorithm().replace("-", "") + "WITHRSAANDMGF1")

@@ -1,9 +1,9 @@
 package io.countersign.client.internal.format;
 
 import io.countersign.client.FormatException;
-import io.countersign.client.RingKey;
+import io.countersign.client.internal.SigningKey;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ final class Chains {
    *
    * @throws FormatException if there are some, and none is for the key
    */
-  static List<X509Certificate> startingAt(RingKey key, List<X509Certificate> given) {
+  static List<X509Certificate> startingAt(SigningKey key, List<X509Certificate> given) {
     if (given.isEmpty() || certifies(given.get(0), key)) {
       return List.copyOf(given);
     }
@@ -43,9 +43,7 @@ final class Chains {
     return List.copyOf(chain);
   }
 
-  private static boolean certifies(X509Certificate certificate, RingKey key) {
-    return certificate.getPublicKey() instanceof RSAPublicKey certified
-        && certified.getModulus().equals(key.publicKey().getModulus())
-        && certified.getPublicExponent().equals(key.publicKey().getPublicExponent());
+  private static boolean certifies(X509Certificate certificate, SigningKey key) {
+    return MessageVerifier.certifies(certificate, key.publicKey());
   }
 }

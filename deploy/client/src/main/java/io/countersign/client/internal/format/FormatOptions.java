@@ -1,7 +1,8 @@
 package io.countersign.client.internal.format;
 
 import io.countersign.client.FormatException;
-import io.countersign.client.RingKey;
+import io.countersign.client.internal.SigningKey;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * @param parameters the format's own options, by their names on the command line without dashes
  */
 public record FormatOptions(
-    RingKey key,
+    SigningKey key,
     SignatureAlgorithm algorithm,
     List<X509Certificate> chain,
     Instant time,
@@ -33,6 +34,7 @@ public record FormatOptions(
    * @throws FormatException if no certificate is for the key
    */
   public FormatOptions {
+    algorithm = key.type().inPlaceOf(algorithm);
     chain = Chains.startingAt(key, chain);
     parameters = Map.copyOf(parameters);
     time = Instant.ofEpochSecond(time.getEpochSecond());
@@ -65,6 +67,15 @@ public record FormatOptions(
       throw new FormatException(
           "the certificate is valid from %s until %s, so not now: give a current one"
               .formatted(from, until));
+    }
+  }
+
+  /** Refuses an Ed25519 key on behalf of a format that needs RSA. */
+  public void requireRsa(String format, String remedy) {
+    if (key.type() != KeyType.RSA) {
+      throw new FormatException(
+          "the format %s needs an RSA key, and %s is Ed25519: %s"
+              .formatted(format, key.name(), remedy));
     }
   }
 

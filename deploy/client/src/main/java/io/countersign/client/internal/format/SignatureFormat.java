@@ -7,7 +7,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +58,7 @@ public interface SignatureFormat {
    * @return what was verified, such as {@code good CMS signature (RSASSA-PSS-SHA256)}
    */
   String verify(
-      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException;
 
   /**

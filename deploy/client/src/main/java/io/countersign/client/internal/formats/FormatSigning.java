@@ -2,9 +2,9 @@ package io.countersign.client.internal.formats;
 
 import io.countersign.client.FileFormat;
 import io.countersign.client.FormatException;
-import io.countersign.client.RingKey;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.protocol.evidence.Name;
@@ -41,7 +41,7 @@ public final class FormatSigning {
    * @param now the signing time, unless a request is resumed
    * @throws FormatException if the format, an option or the certificate does not fit
    */
-  public FormatSigning(FileFormat wanted, RingKey key, Path input, Instant now) {
+  public FormatSigning(FileFormat wanted, SigningKey key, Path input, Instant now) {
     this.format = checked(wanted);
     this.options =
         new FormatOptions(key, wanted.algorithm(), wanted.chain(), now, wanted.options());

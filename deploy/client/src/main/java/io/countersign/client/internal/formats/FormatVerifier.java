@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.Map;
 import java.util.Optional;
 
@@ -45,7 +45,7 @@ public record FormatVerifier(SignatureFormat format, Path signature) {
   }
 
   /** As {@link SignatureFormat#verify}. */
-  public String verify(Optional<Path> document, RSAPublicKey key, Map<String, String> parameters)
+  public String verify(Optional<Path> document, PublicKey key, Map<String, String> parameters)
       throws IOException {
     if (document.isPresent()) {
       // Reported as what it is, and not as a bad signature.

@@ -4,6 +4,7 @@ import io.countersign.client.internal.cms.CmsFormat;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.jar.JarFormat;
 import io.countersign.client.internal.jws.JwsFormat;
+import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.ClearSignedFormat;
 import io.countersign.client.internal.openpgp.OpenPgpFormat;
 import io.countersign.client.internal.sigstore.SigstoreFormat;
@@ -23,7 +24,8 @@ public final class Formats {
           new OpenPgpFormat(),
           new ClearSignedFormat(),
           new SshSigFormat(),
-          new SigstoreFormat());
+          new SigstoreFormat(),
+          new MinisignFormat());
 
   private Formats() {}
 

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,9 +41,11 @@ public final class SigningInputs {
           : Optional.empty();
     }
     for (SignatureFormat format : Formats.all()) {
-      if (bytes.isPresent()
-          ? format.describe(bytes.get()).isPresent() && format.isFor(bytes.get(), document)
-          : format.isFor(request, document)) {
+      boolean hashed = bytes.isEmpty() || request.algorithm() == SignatureAlgorithm.ED25519;
+      if ((bytes.isPresent()
+              && format.describe(bytes.get()).isPresent()
+              && format.isFor(bytes.get(), document))
+          || (hashed && format.isFor(request, document))) {
         return Optional.of(format.name());
       }
     }

@@ -23,8 +23,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -66,6 +66,7 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
 
   @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    options.requireRsa("jar", "use jarsigner with the JCA provider");
     options.refusePss("a JAR that every Java version accepts");
     SignedDataWriter.check("a signed JAR", options);
     requireUsable(options.chain().get(0));
@@ -218,7 +219,7 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
 
   @Override
   public String verify(
-      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
     return "good JAR signature (entries: " + JarVerifier.verify(signature, document, key) + ")";
   }

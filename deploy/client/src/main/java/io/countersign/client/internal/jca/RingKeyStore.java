@@ -48,7 +48,7 @@ final class RingKeyStore extends KeyStoreSpi {
     ToolSigner signer = source.open();
     Map<String, Entry> loaded = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (ToolKey key : signer.keys()) {
-      loaded.put(key.name(), new Entry(new RingPrivateKey(signer, key), key.chain()));
+      loaded.put(key.name(), new Entry(RingPrivateKey.of(signer, key), key.chain()));
     }
     entries = loaded;
   }

@@ -3,22 +3,37 @@ package io.countersign.client.internal.jca;
 import io.countersign.client.internal.tool.Message;
 import io.countersign.client.internal.tool.ToolKey;
 import io.countersign.client.internal.tool.ToolSigner;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.math.BigInteger;
 import java.security.PrivateKey;
 import java.security.SignatureException;
+import java.security.interfaces.EdECPrivateKey;
 import java.security.interfaces.RSAKey;
+import java.security.spec.NamedParameterSpec;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A handle for a ring's key. It holds no key material, and cannot be encoded or serialized. */
-final class RingPrivateKey implements PrivateKey, RSAKey {
+abstract class RingPrivateKey implements PrivateKey {
   private static final long serialVersionUID = 1L;
 
   private final ToolSigner signer;
   private final ToolKey key;
 
-  RingPrivateKey(ToolSigner signer, ToolKey key) {
+  private RingPrivateKey(ToolSigner signer, ToolKey key) {
     this.signer = signer;
     this.key = key;
+  }
+
+  static RingPrivateKey of(ToolSigner signer, ToolKey key) {
+    return KeyType.of(key.publicKey()) == KeyType.RSA
+        ? new Rsa(signer, key)
+        : new Edwards(signer, key);
+  }
+
+  boolean supports(SignatureAlgorithm algorithm) {
+    return KeyType.of(key.publicKey()).algorithms().contains(algorithm);
   }
 
   byte[] sign(Message message) throws SignatureException {
@@ -27,7 +42,7 @@ final class RingPrivateKey implements PrivateKey, RSAKey {
 
   @Override
   public String getAlgorithm() {
-    return "RSA";
+    return key.publicKey().getAlgorithm();
   }
 
   @Override
@@ -41,12 +56,38 @@ final class RingPrivateKey implements PrivateKey, RSAKey {
   }
 
   @Override
-  public BigInteger getModulus() {
-    return key.publicKey().getModulus();
-  }
-
-  @Override
   public String toString() {
     return "Countersign key " + key.name();
+  }
+
+  private static final class Rsa extends RingPrivateKey implements RSAKey {
+    private static final long serialVersionUID = 1L;
+
+    Rsa(ToolSigner signer, ToolKey key) {
+      super(signer, key);
+    }
+
+    @Override
+    public BigInteger getModulus() {
+      return super.key.rsa().getModulus();
+    }
+  }
+
+  private static final class Edwards extends RingPrivateKey implements EdECPrivateKey {
+    private static final long serialVersionUID = 1L;
+
+    Edwards(ToolSigner signer, ToolKey key) {
+      super(signer, key);
+    }
+
+    @Override
+    public NamedParameterSpec getParams() {
+      return NamedParameterSpec.ED25519;
+    }
+
+    @Override
+    public Optional<byte[]> getBytes() {
+      return Optional.empty();
+    }
   }
 }

@@ -40,6 +40,9 @@ final class RingSignature extends SignatureSpi {
     if (!(privateKey instanceof RingPrivateKey handle)) {
       throw new InvalidKeyException("the key is not from a key store of type COUNTERSIGN");
     }
+    if (!handle.supports(algorithm)) {
+      throw new InvalidKeyException(handle + " cannot sign with " + algorithm.label());
+    }
     key = handle;
     buffer = new MessageBuffer(algorithm);
   }
@@ -71,7 +74,9 @@ final class RingSignature extends SignatureSpi {
       return;
     }
     if (!algorithm.isPss()) {
-      throw new InvalidAlgorithmParameterException("PKCS#1 v1.5 takes no parameters");
+      throw new InvalidAlgorithmParameterException(
+          (algorithm == SignatureAlgorithm.ED25519 ? "Ed25519" : "PKCS#1 v1.5")
+              + " takes no parameters");
     }
     if (!buffer.isEmpty()) {
       throw new InvalidAlgorithmParameterException("set the parameters before the first update");

@@ -7,6 +7,10 @@ import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.KeyUse;
+import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.Base64;
 import com.nimbusds.jose.util.Base64URL;
@@ -20,6 +24,9 @@ import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.Wire;
@@ -28,6 +35,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
@@ -111,7 +119,7 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
 
   private static JWSHeader header(FormatOptions options) {
     SignatureAlgorithm algorithm = options.algorithm();
-    String alg = (algorithm.isPss() ? "PS" : "RS") + algorithm.digestLength() * Byte.SIZE;
+    String alg = KeyType.joseName(algorithm);
     JWSHeader.Builder header =
         new JWSHeader.Builder(JWSAlgorithm.parse(alg)).keyID(thumbprint(options.key().publicKey()));
     options.parameter(TYP).ifPresent(type -> header.type(type(type)));
@@ -140,9 +148,19 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
     return new JOSEObjectType(type);
   }
 
-  private static String thumbprint(RSAPublicKey key) {
+  private static String thumbprint(PublicKey key) {
+    return jwk(key).getKeyID();
+  }
+
+  /** Returns a key as a JWK whose id is its thumbprint. */
+  public static JWK jwk(PublicKey key) {
     try {
-      return new RSAKey.Builder(key).build().computeThumbprint().toString();
+      return key instanceof RSAPublicKey rsa
+          ? new RSAKey.Builder(rsa).keyUse(KeyUse.SIGNATURE).keyIDFromThumbprint().build()
+          : new OctetKeyPair.Builder(Curve.Ed25519, Base64URL.encode(Ed25519Keys.raw(key)))
+              .keyUse(KeyUse.SIGNATURE)
+              .keyIDFromThumbprint()
+              .build();
     } catch (JOSEException e) {
       throw new IllegalStateException("every JDK has SHA-256", e);
     }
@@ -164,12 +182,15 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
 
   @Override
   public String verify(
-      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
     JWSObject jws = read(signature);
     JWSAlgorithm algorithm = jws.getHeader().getAlgorithm();
-    if (!JWSAlgorithm.Family.RSA.contains(algorithm)) {
-      throw bad("the JWS has the algorithm " + Name.printable(algorithm.getName()) + ", not RSA");
+    if (!JWSAlgorithm.Family.RSA.contains(algorithm) && !isEd25519(algorithm)) {
+      throw bad(
+          "the JWS has the algorithm "
+              + Name.printable(algorithm.getName())
+              + ", not RSA or EdDSA");
     }
     if (!holds(jws, key)) {
       String kid = String.valueOf(jws.getHeader().getKeyID());
@@ -185,9 +206,21 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
     return "good JWS signature (" + algorithm + "); claims such as exp are not checked";
   }
 
-  private static boolean holds(JWSObject jws, RSAPublicKey key) {
+  private static boolean isEd25519(JWSAlgorithm algorithm) {
+    return Set.of("EdDSA", "Ed25519").contains(algorithm.getName());
+  }
+
+  private static boolean holds(JWSObject jws, PublicKey key) {
     try {
-      return jws.verify(new RSASSAVerifier(key));
+      return key instanceof RSAPublicKey rsa
+          ? jws.verify(new RSASSAVerifier(rsa))
+          : isEd25519(jws.getHeader().getAlgorithm())
+              && jws.getHeader().getCriticalParams() == null
+              && MessageVerifier.verify(
+                  key,
+                  SignatureAlgorithm.ED25519,
+                  Octets.of(jws.getSigningInput()),
+                  Octets.of(jws.getSignature().decode()));
     } catch (JOSEException e) {
       return false;
     }

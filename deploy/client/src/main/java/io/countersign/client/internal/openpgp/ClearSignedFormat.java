@@ -17,7 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -72,7 +72,7 @@ public final class ClearSignedFormat extends DocumentSignature {
         first = false;
       }
     }
-    if (!Octets.of(written.digest(trailer.bytes())).equals(prepared.toBeSigned().digest())) {
+    if (!Octets.of(written.digest(trailer.bytes())).equals(trailer.digest(prepared.toBeSigned()))) {
       throw new FormatException(
           FormatException.Kind.CHANGED, input + " changed while it was signed: restore it");
     }
@@ -92,7 +92,7 @@ public final class ClearSignedFormat extends DocumentSignature {
 
   @Override
   public String verify(
-      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
     // The signature follows the text but says how to hash it, so the file is read twice.
     byte[] block = split(signature, OutputStream.nullOutputStream());

@@ -67,7 +67,8 @@ abstract class DocumentSignature implements SignatureFormat {
   private ToBeSigned toBeSigned(Path input, Trailer trailer) throws IOException {
     try (InputStream all =
         new SequenceInputStream(data(input), new ByteArrayInputStream(trailer.bytes()))) {
-      return ToBeSigned.read(requestName(input, trailer), trailer.algorithm(), all);
+      return trailer.message(
+          ToBeSigned.read(requestName(input, trailer), trailer.algorithm(), all));
     }
   }
 
@@ -128,6 +129,7 @@ abstract class DocumentSignature implements SignatureFormat {
   }
 
   private Optional<Trailer> ownTrailer(byte[] signingInput) {
-    return Trailer.ending(signingInput).filter(trailer -> trailer.type() == type);
+    return Trailer.ending(signingInput)
+        .filter(trailer -> trailer.type() == type && !trailer.isEd25519());
   }
 }

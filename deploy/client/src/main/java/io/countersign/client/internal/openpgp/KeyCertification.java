@@ -1,8 +1,8 @@
 package io.countersign.client.internal.openpgp;
 
 import io.countersign.client.FormatException;
-import io.countersign.client.RingKey;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ import org.bouncycastle.util.Arrays;
  * is dated at the key's creation, so it is always the same bytes and covers every earlier
  * signature.
  */
-public record KeyCertification(RingKey key, SignatureAlgorithm algorithm, String userId) {
+public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, String userId) {
   private static final int MAX_USER_ID_BYTES = 255;
 
   /** In a hashed key, the prefix, the length and the version come first. */
@@ -52,11 +52,13 @@ public record KeyCertification(RingKey key, SignatureAlgorithm algorithm, String
   public ToBeSigned toBeSigned() {
     byte[] text = userId.getBytes(StandardCharsets.UTF_8);
     byte[] header = ByteBuffer.allocate(5).put(USER_ID_PREFIX).putInt(text.length).array();
-    return ToBeSigned.of(
-        "OpenPGP key certification of " + key.name(),
-        Purposes.DOCUMENT,
-        algorithm,
-        Arrays.concatenate(OpenPgpKey.of(key).hashed(), header, text, trailer().bytes()));
+    return trailer()
+        .message(
+            ToBeSigned.of(
+                "OpenPGP key certification of " + key.name(),
+                Purposes.DOCUMENT,
+                algorithm,
+                Arrays.concatenate(OpenPgpKey.of(key).hashed(), header, text, trailer().bytes())));
   }
 
   /** Returns the armored public key that {@code gpg --import} reads. */
@@ -94,7 +96,7 @@ public record KeyCertification(RingKey key, SignatureAlgorithm algorithm, String
   /**
    * Returns true if signing the bytes would make an OpenPGP signature over a key other than this.
    */
-  public static boolean isOfAnotherKey(byte[] signingInput, RSAPublicKey own) {
+  public static boolean isOfAnotherKey(byte[] signingInput, PublicKey own) {
     if (!isOverKey(signingInput)) {
       return false;
     }

@@ -11,7 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,7 +80,7 @@ public final class OpenPgpFormat extends DocumentSignature implements FromDigest
 
   @Override
   public String verify(
-      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
     Path signed = DetachedSignatures.require(document);
     PGPSignature found = Signatures.madeBy(key, DetachedSignatures.read(signature));

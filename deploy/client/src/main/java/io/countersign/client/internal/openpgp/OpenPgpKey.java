@@ -1,34 +1,45 @@
 package io.countersign.client.internal.openpgp;
 
-import io.countersign.client.RingKey;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.NoSuchAlgorithmException;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
+import java.security.spec.KeySpec;
 import java.security.spec.RSAPublicKeySpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.time.Instant;
 import java.util.Date;
 import java.util.Locale;
+import org.bouncycastle.asn1.gnu.GNUObjectIdentifiers;
 import org.bouncycastle.bcpg.BCPGInputStream;
+import org.bouncycastle.bcpg.EdDSAPublicBCPGKey;
 import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.bcpg.PublicKeyAlgorithmTags;
 import org.bouncycastle.bcpg.PublicKeyPacket;
 import org.bouncycastle.bcpg.RSAPublicBCPGKey;
+import org.bouncycastle.util.Arrays;
 
 /**
- * An RSA key as an OpenPGP version 4 key.
+ * An RSA or Ed25519 key as an OpenPGP version 4 key.
  *
  * @param created part of the fingerprint, so it must never change
  */
-public record OpenPgpKey(RSAPublicKey key, Instant created) {
+public record OpenPgpKey(PublicKey key, Instant created) {
   /** Stands before a key packet's two-byte length and body wherever these are hashed. */
   static final byte HASH_PREFIX = (byte) 0x99;
 
-  public static OpenPgpKey of(RingKey key) {
+  /** Stands before an Ed25519 point (RFC 9580, section 11.2.2). */
+  private static final byte POINT_PREFIX = 0x40;
+
+  public static OpenPgpKey of(SigningKey key) {
     return new OpenPgpKey(key.publicKey(), key.created());
   }
 
@@ -44,10 +55,16 @@ public record OpenPgpKey(RSAPublicKey key, Instant created) {
   }
 
   /** Returns the primary key of the first key in a file. Its certifications are not checked. */
-  public static RSAPublicKeySpec read(byte[] file) throws IOException, NoSuchAlgorithmException {
+  public static KeySpec read(byte[] file) throws IOException, NoSuchAlgorithmException {
     try (BCPGInputStream packets = new BCPGInputStream(Armor.packets(file, Armor.PUBLIC_KEY))) {
       if (!(packets.readPacket() instanceof PublicKeyPacket packet)) {
         throw new IOException("no public key packet");
+      }
+      if (packet.getKey() instanceof EdDSAPublicBCPGKey edwards
+          && edwards.getCurveOID().equals(GNUObjectIdentifiers.Ed25519)) {
+        byte[] point = edwards.getEncodedPoint().toByteArray();
+        return new X509EncodedKeySpec(
+            Ed25519Keys.of(Arrays.copyOfRange(point, 1, point.length)).getEncoded());
       }
       if (!(packet.getKey() instanceof RSAPublicBCPGKey rsa)) {
         throw new NoSuchAlgorithmException("OpenPGP algorithm " + packet.getAlgorithm());
@@ -59,9 +76,15 @@ public record OpenPgpKey(RSAPublicKey key, Instant created) {
   PublicKeyPacket packet() {
     return new PublicKeyPacket(
         PublicKeyPacket.VERSION_4,
-        PublicKeyAlgorithmTags.RSA_GENERAL,
+        key instanceof RSAPublicKey
+            ? PublicKeyAlgorithmTags.RSA_GENERAL
+            : PublicKeyAlgorithmTags.EDDSA_LEGACY,
         Date.from(created),
-        new RSAPublicBCPGKey(key.getModulus(), key.getPublicExponent()));
+        key instanceof RSAPublicKey rsa
+            ? new RSAPublicBCPGKey(rsa.getModulus(), rsa.getPublicExponent())
+            : new EdDSAPublicBCPGKey(
+                GNUObjectIdentifiers.Ed25519,
+                new BigInteger(1, Arrays.prepend(Ed25519Keys.raw(key), POINT_PREFIX))));
   }
 
   /** Returns the bytes that stand for the key in its fingerprint and in certifications. */

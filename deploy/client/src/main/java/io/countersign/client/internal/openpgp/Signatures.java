@@ -4,9 +4,11 @@ import static io.countersign.client.internal.format.DetachedSignatures.bad;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,10 +21,11 @@ import org.bouncycastle.bcpg.SignatureSubpacketTags;
 import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPPublicKey;
 import org.bouncycastle.openpgp.PGPSignature;
+import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
 import org.bouncycastle.openpgp.operator.jcajce.JcaKeyFingerprintCalculator;
 import org.bouncycastle.openpgp.operator.jcajce.JcaPGPContentVerifierBuilderProvider;
 
-/** Reads and verifies signatures of documents, from any signer with an RSA key. */
+/** Reads and verifies signatures of documents, from any signer with an RSA or Ed25519 key. */
 final class Signatures {
   private static final int MOST = 64;
 
@@ -57,17 +60,20 @@ final class Signatures {
 
   /**
    * Returns the first signature in a file that the key made. The issuer's fingerprint cannot tell,
-   * because it covers a creation time that a bare RSA key lacks.
+   * because it covers a creation time that a bare key lacks. An Ed25519 signature does not show its
+   * key, so the first one is taken.
    */
-  static PGPSignature madeBy(RSAPublicKey key, byte[] file) {
+  static PGPSignature madeBy(PublicKey key, byte[] file) {
     List<PGPSignature> all = parse(file);
     if (all.isEmpty()) {
       throw bad("the OpenPGP signature is damaged or cut");
     }
     try {
       for (PGPSignature one : all) {
-        if (one.getKeyAlgorithm() == PublicKeyAlgorithmTags.RSA_GENERAL
-            && DetachedSignatures.isMadeBy(key, one.getSignature())) {
+        if (key instanceof RSAPublicKey rsa
+            ? one.getKeyAlgorithm() == PublicKeyAlgorithmTags.RSA_GENERAL
+                && DetachedSignatures.isMadeBy(rsa, one.getSignature())
+            : one.getKeyAlgorithm() == PublicKeyAlgorithmTags.EDDSA_LEGACY) {
           return one;
         }
       }
@@ -81,19 +87,23 @@ final class Signatures {
   }
 
   /** Verifies a signature, and returns its algorithm and time for the user. */
-  static String verify(PGPSignature signature, RSAPublicKey key, Data data) throws IOException {
+  static String verify(PGPSignature signature, PublicKey key, Data data) throws IOException {
     SignatureAlgorithm algorithm =
         Trailer.algorithm(signature.getHashAlgorithm())
             .orElseThrow(() -> bad("its hash function is not SHA-256, SHA-384 or SHA-512"));
     requireUnderstood(signature);
     try {
       signature.init(
-          new JcaPGPContentVerifierBuilderProvider(),
+          key instanceof RSAPublicKey
+              ? new JcaPGPContentVerifierBuilderProvider()
+              : new BcPGPContentVerifierBuilderProvider(),
           new PGPPublicKey(
               new OpenPgpKey(key, Instant.EPOCH).packet(), new JcaKeyFingerprintCalculator()));
       data.writeTo(updating(signature));
       if (!signature.verify()) {
-        throw DetachedSignatures.changed();
+        throw key instanceof RSAPublicKey
+            ? DetachedSignatures.changed()
+            : bad("the document or the signature was changed, or another key made it");
       }
     } catch (PGPException e) {
       throw bad("the OpenPGP signature cannot be checked: " + e.getMessage());
@@ -103,7 +113,7 @@ final class Signatures {
     if (lifetime != 0 && made.plusSeconds(lifetime).isBefore(Instant.now())) {
       throw bad("it expired at " + made.plusSeconds(lifetime));
     }
-    return "(%s, made at %s)".formatted(algorithm.label(), made);
+    return "(%s, made at %s)".formatted(KeyType.of(key).inPlaceOf(algorithm).label(), made);
   }
 
   private static void requireUnderstood(PGPSignature signature) {

@@ -73,6 +73,11 @@ record Trailer(int type, SignatureAlgorithm algorithm, Instant time, Octets issu
     Octets issuer =
         Octets.of(Arrays.copyOfRange(found, ISSUER_OFFSET, ISSUER_OFFSET + FINGERPRINT_BYTES));
     return algorithm(found[HASH_OFFSET])
+        .map(
+            rsa ->
+                found[HASH_OFFSET - 1] == PublicKeyAlgorithmTags.EDDSA_LEGACY
+                    ? SignatureAlgorithm.ED25519
+                    : rsa)
         .map(algorithm -> new Trailer(found[1] & 0xff, algorithm, time, issuer))
         .filter(trailer -> Arrays.equals(trailer.bytes(), found));
   }
@@ -102,7 +107,25 @@ record Trailer(int type, SignatureAlgorithm algorithm, Instant time, Octets issu
   }
 
   int hash() {
-    return Objects.requireNonNull(HASHES.get(algorithm));
+    return isEd25519() ? HashAlgorithmTags.SHA512 : Objects.requireNonNull(HASHES.get(algorithm));
+  }
+
+  boolean isEd25519() {
+    return algorithm == SignatureAlgorithm.ED25519;
+  }
+
+  /**
+   * Returns what the key signs for the data and this trailer. The message of Ed25519 is their hash.
+   */
+  ToBeSigned message(ToBeSigned hashed) {
+    return isEd25519()
+        ? ToBeSigned.of(hashed.name(), hashed.purpose(), algorithm, hashed.digest().toByteArray())
+        : hashed;
+  }
+
+  /** Returns that hash, from the result of {@link #message}. */
+  Octets digest(ToBeSigned message) {
+    return isEd25519() ? message.content().orElseThrow() : message.digest();
   }
 
   byte[] bytes() {
@@ -116,11 +139,19 @@ record Trailer(int type, SignatureAlgorithm algorithm, Instant time, Octets issu
 
   /** Returns the finished signature packet. */
   byte[] signature(ToBeSigned signed, Octets value) throws IOException {
-    byte[] digestStart = Arrays.copyOf(signed.digest().toByteArray(), 2);
-    return packet(digestStart, new BigInteger(1, value.toByteArray())).getEncoded();
+    byte[] digestStart = Arrays.copyOf(digest(signed).toByteArray(), 2);
+    byte[] bytes = value.toByteArray();
+    int half = bytes.length / 2;
+    return (isEd25519()
+            ? packet(
+                digestStart,
+                new BigInteger(1, bytes, 0, half),
+                new BigInteger(1, bytes, half, half))
+            : packet(digestStart, new BigInteger(1, bytes)))
+        .getEncoded();
   }
 
-  private SignaturePacket packet(byte[] digestStart, BigInteger value) {
+  private SignaturePacket packet(byte[] digestStart, BigInteger... values) {
     List<SignatureSubpacket> hashed = new ArrayList<>();
     hashed.add(new SignatureCreationTime(false, Date.from(time)));
     hashed.add(new IssuerFingerprint(false, VERSION, issuer.toByteArray()));
@@ -136,11 +167,11 @@ record Trailer(int type, SignatureAlgorithm algorithm, Instant time, Octets issu
     return new SignaturePacket(
         type,
         keyId,
-        PublicKeyAlgorithmTags.RSA_GENERAL,
+        isEd25519() ? PublicKeyAlgorithmTags.EDDSA_LEGACY : PublicKeyAlgorithmTags.RSA_GENERAL,
         hash(),
         hashed.toArray(SignatureSubpacket[]::new),
         new SignatureSubpacket[] {new IssuerKeyID(false, keyId)},
         digestStart,
-        new MPInteger[] {new MPInteger(value)});
+        Arrays.stream(values).map(MPInteger::new).toArray(MPInteger[]::new));
   }
 }

@@ -66,12 +66,11 @@ record TokenObject(Map<Attribute, Octets> attributes, Optional<ToolKey> signingK
     Map<Attribute, Octets> values = common(objectClass, key.name(), encoded);
     values.put(Attribute.KEY_TYPE, number(CKK_RSA));
     values.put(
-        Attribute.MODULUS,
-        Octets.of(BigIntegers.asUnsignedByteArray(key.publicKey().getModulus())));
-    values.put(Attribute.MODULUS_BITS, number(key.publicKey().getModulus().bitLength()));
+        Attribute.MODULUS, Octets.of(BigIntegers.asUnsignedByteArray(key.rsa().getModulus())));
+    values.put(Attribute.MODULUS_BITS, number(key.rsa().getModulus().bitLength()));
     values.put(
         Attribute.PUBLIC_EXPONENT,
-        Octets.of(BigIntegers.asUnsignedByteArray(key.publicKey().getPublicExponent())));
+        Octets.of(BigIntegers.asUnsignedByteArray(key.rsa().getPublicExponent())));
     values.put(Attribute.PUBLIC_KEY_INFO, Octets.of(encoded));
     values.put(
         Attribute.SUBJECT,

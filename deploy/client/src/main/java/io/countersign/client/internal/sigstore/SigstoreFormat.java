@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.Base64;
 import java.util.List;
@@ -69,6 +70,7 @@ public final class SigstoreFormat implements FromDigest {
   }
 
   private static void requireAlgorithm(FormatOptions options) {
+    options.requireRsa("sigstore", "name another --key");
     options.refusePss("sigstore's verifier");
     if (options.algorithm() != ALGORITHM) {
       throw new FormatException("sigstore uses RSA keys only with SHA-256: leave --hash out");
@@ -104,7 +106,7 @@ public final class SigstoreFormat implements FromDigest {
   }
 
   /** Returns the SHA-256 of the SubjectPublicKeyInfo, in base64. */
-  private static String hint(RSAPublicKey key) {
+  private static String hint(PublicKey key) {
     return base64(Octets.of(key.getEncoded()).sha256());
   }
 
@@ -120,13 +122,13 @@ public final class SigstoreFormat implements FromDigest {
 
   @Override
   public String verify(
-      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
     Path signed = DetachedSignatures.require(document);
     JsonNode bundle = read(signature);
     Octets value = bytes(bundle.at("/messageSignature/signature"));
     // The hint is not signed and its form is free, so it only helps to name the cause of a failure.
-    if (!DetachedSignatures.isMadeBy(key, value.toByteArray())
+    if (!(key instanceof RSAPublicKey rsa && DetachedSignatures.isMadeBy(rsa, value.toByteArray()))
         && !bundle.at("/verificationMaterial/publicKey/hint").asText().equals(hint(key))) {
       throw new FormatException(
           FormatException.Kind.WRONG_KEY, "the signature was made with another key");

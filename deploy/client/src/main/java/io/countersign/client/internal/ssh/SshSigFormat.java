@@ -1,10 +1,10 @@
 package io.countersign.client.internal.ssh;
 
 import static io.countersign.client.internal.format.DetachedSignatures.bad;
-import static io.countersign.client.internal.ssh.SshEncoding.ascii;
-import static io.countersign.client.internal.ssh.SshEncoding.string;
-import static io.countersign.client.internal.ssh.SshEncoding.strings;
-import static io.countersign.client.internal.ssh.SshEncoding.text;
+import static io.countersign.protocol.internal.ssh.SshEncoding.ascii;
+import static io.countersign.protocol.internal.ssh.SshEncoding.string;
+import static io.countersign.protocol.internal.ssh.SshEncoding.strings;
+import static io.countersign.protocol.internal.ssh.SshEncoding.text;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
@@ -15,6 +15,7 @@ import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FromDigest;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.internal.ssh.SshEncoding;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.io.OutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +44,11 @@ public final class SshSigFormat implements FromDigest {
   private static final String NAMESPACE = "namespace";
   private static final Pattern VALID_NAMESPACE = Pattern.compile("[!-~]{1,100}");
 
-  /** The two hash functions of the format, with their names for the message and the signature. */
+  /** The algorithms of the format, with their names for the message and the signature. */
   private enum Hash {
     SHA256("sha256", "rsa-sha2-256", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256),
-    SHA512("sha512", "rsa-sha2-512", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512);
+    SHA512("sha512", "rsa-sha2-512", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512),
+    ED25519("sha512", SshEncoding.ED25519, SignatureAlgorithm.ED25519);
 
     final String label;
     final String signatureLabel;
@@ -168,7 +170,7 @@ public final class SshSigFormat implements FromDigest {
 
   @Override
   public String verify(
-      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
     Path signed = DetachedSignatures.require(document);
     String namespace = namespace(parameters);
@@ -176,10 +178,7 @@ public final class SshSigFormat implements FromDigest {
     if (!found.key().equals(Octets.of(SshEncoding.key(key)))) {
       throw new FormatException(
           FormatException.Kind.WRONG_KEY,
-          "the signature was made with another key, SHA256:"
-              + Base64.getEncoder()
-                  .withoutPadding()
-                  .encodeToString(found.key().sha256().toByteArray()));
+          "the signature was made with another key, " + SshEncoding.fingerprint(found.key()));
     }
     if (!found.namespace().equals(namespace)) {
       throw bad(
@@ -189,15 +188,16 @@ public final class SshSigFormat implements FromDigest {
     Hash hash =
         Hash.find(one -> one.label.equals(found.hash()))
             .orElseThrow(() -> bad("its hash function is not sha256 or sha512"));
-    Hash rsa =
+    Hash scheme =
         Hash.find(one -> one.signatureLabel.equals(found.algorithm()))
-            .orElseThrow(() -> bad("its algorithm is not rsa-sha2-256 or rsa-sha2-512"));
+            .orElseThrow(
+                () -> bad("its algorithm is not rsa-sha2-256, rsa-sha2-512 or ssh-ed25519"));
     byte[] message = Message.of(namespace, hash, signed).bytes();
-    if (!ToBeSigned.of(name(), Purposes.DOCUMENT, rsa.algorithm, message)
+    if (!ToBeSigned.of(name(), Purposes.DOCUMENT, scheme.algorithm, message)
         .isSignedBy(key, found.value())) {
       throw DetachedSignatures.changed();
     }
-    return "good SSH signature (%s, namespace %s)".formatted(rsa.signatureLabel, namespace);
+    return "good SSH signature (%s, namespace %s)".formatted(scheme.signatureLabel, namespace);
   }
 
   /** The fields of a signature file. */

@@ -3,11 +3,11 @@ package io.countersign.client.internal.timestamp;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.RequestStatus;
-import io.countersign.client.RingKey;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.SigningResult;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.internal.SmallestSets;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -21,7 +21,7 @@ public final class RingStamper implements Stamper {
   private static final Duration VALIDITY = Duration.ofMinutes(5);
 
   private final RingAccess access;
-  private final RingKey key;
+  private final SigningKey key;
   private final SigningOptions options;
   private final Duration wait;
 
@@ -50,7 +50,7 @@ public final class RingStamper implements Stamper {
   }
 
   @Override
-  public RingKey key() {
+  public SigningKey key() {
     return key;
   }
 

@@ -15,7 +15,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +98,7 @@ public final class TimeStampFormat implements SignatureFormat {
 
   @Override
   public String verify(
-      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
     Path file =
         document.orElseThrow(
@@ -121,7 +121,7 @@ public final class TimeStampFormat implements SignatureFormat {
             info.getGenTime().toInstant(), info.getSerialNumber().toString(16), info.getPolicy());
   }
 
-  private static TimeStampToken signedBy(byte[] bytes, RSAPublicKey key) {
+  private static TimeStampToken signedBy(byte[] bytes, PublicKey key) {
     try {
       ASN1Sequence outer = ASN1Sequence.getInstance(ASN1Primitive.fromByteArray(bytes));
       TimeStampToken token =
@@ -158,7 +158,7 @@ public final class TimeStampFormat implements SignatureFormat {
     return reply.getTimeStampToken();
   }
 
-  private static void requireNoOtherKey(TimeStampToken token, RSAPublicKey key) {
+  private static void requireNoOtherKey(TimeStampToken token, PublicKey key) {
     byte[] wanted =
         SubjectPublicKeyInfo.getInstance(key.getEncoded()).getPublicKeyData().getBytes();
     for (X509CertificateHolder one : token.getCertificates().getMatches(null)) {

@@ -1,16 +1,17 @@
 package io.countersign.client.internal.tool;
 
 import io.countersign.deploy.config.internal.CertificateReader;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -76,7 +77,7 @@ public final class CertificateChains {
    * Returns the key's certificate and as many of its issuers as there are. Of several candidates,
    * one that is valid now is preferred, and then the newest.
    */
-  public List<X509Certificate> of(RSAPublicKey key, Instant now) {
+  public List<X509Certificate> of(PublicKey key, Instant now) {
     List<X509Certificate> chain = new ArrayList<>();
     Optional<X509Certificate> next = best(candidate -> certifies(candidate, key), now);
     while (next.isPresent()) {
@@ -103,10 +104,8 @@ public final class CertificateChains {
         && !now.isAfter(certificate.getNotAfter().toInstant());
   }
 
-  private static boolean certifies(X509Certificate certificate, RSAPublicKey key) {
-    return certificate.getPublicKey() instanceof RSAPublicKey subject
-        && subject.getModulus().equals(key.getModulus())
-        && subject.getPublicExponent().equals(key.getPublicExponent());
+  private static boolean certifies(X509Certificate certificate, PublicKey key) {
+    return MessageVerifier.certifies(certificate, key);
   }
 
   private static boolean issued(X509Certificate issuer, X509Certificate subject) {

@@ -11,6 +11,7 @@ import io.countersign.client.internal.SigningOperation;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.text.Printable;
@@ -21,6 +22,7 @@ import java.security.SignatureException;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Makes each of a tool's signatures a request to the ring, and tells the operator about it. */
@@ -46,6 +48,13 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
    */
   public static RingSigner open(ToolSettings settings, Consumer<String> operator)
       throws IOException, InterruptedException {
+    return open(settings, Set.of(KeyType.values()), operator);
+  }
+
+  /** Offers only keys of these types. */
+  public static RingSigner open(
+      ToolSettings settings, Set<KeyType> types, Consumer<String> operator)
+      throws IOException, InterruptedException {
     if (!Files.exists(settings.clientConf())) {
       throw new IOException(
           settings.clientConf() + " does not exist: name a requester's client.conf, or its ring");
@@ -58,7 +67,11 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
     boolean opened = false;
     try {
       access.refresh();
-      List<ToolKey> keys = offered(access.ring().keys(), settings, chains);
+      List<ToolKey> keys =
+          offered(
+              access.ring().keys().stream().filter(key -> types.contains(KeyType.of(key))).toList(),
+              settings,
+              chains);
       opened = true;
       return new RingSigner(access, settings, keys, operator);
     } finally {
@@ -87,7 +100,10 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
     List<ToolKey> keys =
         usable.stream()
             .filter(key -> settings.keys().isEmpty() || settings.keys().contains(key.name()))
-            .map(key -> new ToolKey(key.name(), key.publicKey(), chains.of(key.publicKey(), now)))
+            .map(
+                key ->
+                    new ToolKey(
+                        key.name(), key.verificationKey(), chains.of(key.verificationKey(), now)))
             .toList();
     if (settings.certificates().isPresent()
         && keys.stream().allMatch(key -> key.chain().isEmpty())) {
@@ -123,7 +139,7 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
 
   private ToBeSigned toBeSigned(ToolKey key, Message message) throws SignatureException {
     Ring.KeySet current = access.keySet(key.name());
-    if (!current.modulus().equals(key.publicKey().getModulus())) {
+    if (!current.verificationKey().equals(key.publicKey())) {
       throw new SignatureException("key " + key.name() + " has been replaced: start again");
     }
     if (message.content().isEmpty() && !current.record().purposes().contains(Purposes.DOCUMENT)) {

@@ -1,5 +1,6 @@
 package io.countersign.client.internal.tool;
 
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.util.List;
@@ -9,9 +10,14 @@ import java.util.List;
  *
  * @param chain the key's certificate and then its issuers; empty if the user gave none
  */
-public record ToolKey(String name, RSAPublicKey publicKey, List<X509Certificate> chain) {
-  /** Returns the length of a signature in bytes. */
+public record ToolKey(String name, PublicKey publicKey, List<X509Certificate> chain) {
+  /** Returns the key for a tool that is offered only RSA keys. */
+  public RSAPublicKey rsa() {
+    return (RSAPublicKey) publicKey;
+  }
+
+  /** Returns the length of an RSA signature in bytes. */
   public int signatureLength() {
-    return (publicKey.getModulus().bitLength() + 7) / 8;
+    return (rsa().getModulus().bitLength() + 7) / 8;
   }
 }

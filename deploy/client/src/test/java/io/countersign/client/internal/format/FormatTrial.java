@@ -21,8 +21,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Drives a format with a local key. In its strings, one character stands for one byte. */
 public record FormatTrial(SignatureFormat format, Path directory) {
-  public static final RSAPublicKey KEY = LocalSigner.MAIN.key().publicKey();
-  public static final RSAPublicKey OTHER_KEY = new LocalSigner(2).key().publicKey();
+  public static final RSAPublicKey KEY = (RSAPublicKey) LocalSigner.MAIN.key().publicKey();
+  public static final RSAPublicKey OTHER_KEY = (RSAPublicKey) new LocalSigner(2).key().publicKey();
   public static final Instant TIME = Instant.parse("2026-06-01T12:00:00Z");
   public static final FormatOptions DEFAULT =
       options(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, Map.of());

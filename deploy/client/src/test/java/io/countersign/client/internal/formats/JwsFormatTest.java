@@ -59,7 +59,7 @@ class JwsFormatTest {
     Path document = file("a\n");
     Path signed = sign(JWS, KEY, document);
     String text = Files.readString(signed);
-    RSAPublicKey key = KEY.key().publicKey();
+    RSAPublicKey key = (RSAPublicKey) KEY.key().publicKey();
 
     JWS.verify(document, file(text.replaceAll("(.{60})", "$1\r\n")), key);
     rejects(BAD_SIGNATURE, "not this document", () -> JWS.verify(file("a"), signed, key));

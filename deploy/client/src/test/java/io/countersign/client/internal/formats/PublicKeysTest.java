@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class PublicKeysTest {
   @Test
   void aJwkIsNamedByItsThumbprint() {
-    RSAPublicKey key = LocalSigner.MAIN.key().publicKey();
+    RSAPublicKey key = (RSAPublicKey) LocalSigner.MAIN.key().publicKey();
     Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
     String n = base64.encodeToString(BigIntegers.asUnsignedByteArray(key.getModulus()));
     String members = "{\"e\":\"AQAB\",\"kty\":\"RSA\",\"n\":\"" + n + "\"}";

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
@@ -48,7 +49,8 @@ final class Signings {
 
   static X509Certificate certificate(
       LocalSigner key, ASN1ObjectIdentifier extension, ASN1Encodable value) {
-    X500Name name = new X500Name("CN=Signer " + key.key().publicKey().getModulus().hashCode());
+    X500Name name =
+        new X500Name("CN=Signer " + ((RSAPublicKey) key.key().publicKey()).getModulus().hashCode());
     try {
       return new JcaX509CertificateConverter()
           .getCertificate(

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.client.internal.LocalSigner;
 import io.countersign.client.internal.format.FormatTrial;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.security.spec.RSAPublicKeySpec;
 import java.time.Instant;
 import org.bouncycastle.openpgp.PGPPublicKey;
 import org.bouncycastle.openpgp.PGPPublicKeyRing;
@@ -42,7 +43,8 @@ class KeyCertificationTest {
         .isEqualToIgnoringCase(OpenPgpKey.of(DEFAULT.key()).fingerprint());
     for (byte[] file : new byte[][] {export, binary}) {
       assertThat(OpenPgpKey.isKeyFile(file)).isTrue();
-      assertThat(OpenPgpKey.read(file).getModulus()).isEqualTo(KEY.getModulus());
+      assertThat(((RSAPublicKeySpec) OpenPgpKey.read(file)).getModulus())
+          .isEqualTo(KEY.getModulus());
     }
     assertThat(certification.isExport(export)).isTrue();
     assertThat(certification("Another").isExport(export)).isFalse();

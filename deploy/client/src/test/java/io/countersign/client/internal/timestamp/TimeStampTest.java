@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
-import io.countersign.client.RingKey;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.LocalSigner;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The time-stamping authority, its server and its verifier, with a local key. */
 class TimeStampTest {
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00.120Z");
-  private static final RSAPublicKey KEY = LocalSigner.MAIN.key().publicKey();
+  private static final RSAPublicKey KEY = (RSAPublicKey) LocalSigner.MAIN.key().publicKey();
   private static final RSAPublicKey OTHER =
       RecordKeys.rsa(KEY.getModulus().add(BigInteger.TWO), KEY.getPublicExponent());
   private static final byte[] DOCUMENT = {1, 2, 3};
@@ -68,7 +68,7 @@ class TimeStampTest {
         }
 
         @Override
-        public RingKey key() {
+        public SigningKey key() {
           return LocalSigner.MAIN.key();
         }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CertificateChainsTest {
   private static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
   private static final LocalSigner ROOT = new LocalSigner(2);
-  private static final RSAPublicKey KEY = LocalSigner.MAIN.key().publicKey();
+  private static final RSAPublicKey KEY = (RSAPublicKey) LocalSigner.MAIN.key().publicKey();
 
   @TempDir Path directory;
 
@@ -51,7 +51,7 @@ class CertificateChainsTest {
 
   @Test
   void takesTheNewestValidCertificateAndTheIssuerThatSignedIt() throws Exception {
-    X509Certificate root = certificate("CN=Root", ROOT.key().publicKey(), ROOT, -50);
+    X509Certificate root = certificate("CN=Root", (RSAPublicKey) ROOT.key().publicKey(), ROOT, -50);
     X509Certificate current = certificate("CN=Leaf", KEY, ROOT, -10);
     // The same name as the root, with another key.
     X509Certificate namesake = certificate("CN=Root", KEY, LocalSigner.MAIN, -20);

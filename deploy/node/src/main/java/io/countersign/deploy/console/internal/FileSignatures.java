@@ -1,9 +1,9 @@
 package io.countersign.deploy.console.internal;
 
 import io.countersign.client.FormatException;
-import io.countersign.client.RingKey;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FromDigest;
 import io.countersign.client.internal.formats.Formats;
@@ -140,7 +140,7 @@ record FileSignatures(VerifiedRecords records) {
     Ring.KeySet key =
         ring.key(name).orElseThrow(() -> Posted.malformed("key", "a key of this ring"));
     return new FormatOptions(
-        new RingKey(name, key.publicKey(), key.record().purposes().names(), ring.added(key)),
+        SigningKey.of(ring, key),
         algorithm,
         posted.optionalBytes("certificates").map(FileSignatures::chain).orElse(List.of()),
         Instant.ofEpochSecond(time),

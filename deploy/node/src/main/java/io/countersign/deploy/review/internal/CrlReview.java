@@ -10,7 +10,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
-import java.security.interfaces.RSAPublicKey;
+import java.security.PublicKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -92,12 +92,12 @@ public final class CrlReview {
   public static Review of(
       Ring ring, SigningRequest request, Octets content, CrlContext context, boolean full) {
     return ring.key(request.key())
-        .flatMap(key -> of(key.publicKey(), content, context, full))
+        .flatMap(key -> of(key.verificationKey(), content, context, full))
         .orElseGet(() -> Review.of(ring, request, content, full));
   }
 
   /** Returns empty if the content is not a TBSCertList in DER. */
-  static Optional<Review> of(RSAPublicKey key, Octets content, CrlContext context, boolean full) {
+  static Optional<Review> of(PublicKey key, Octets content, CrlContext context, boolean full) {
     Page page = new Page(full);
     Optional<Octets> previous = context.previous();
     try {

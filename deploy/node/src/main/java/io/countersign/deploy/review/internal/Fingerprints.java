@@ -9,12 +9,15 @@ import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.CardSignature;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.stream.Collectors;
 
 /** Short forms of the long values in a configuration. Different values have different forms. */
@@ -84,6 +87,12 @@ final class Fingerprints {
       return "";
     }
     PublicRecordEntry family = entry.families().get(0);
+    if (family.family().equals(Family.FROST.label())) {
+      return "Ed25519, SHA-256 "
+          + Octets.of(Ed25519Keys.of(HexFormat.of().parseHex(family.modulus())).getEncoded())
+              .sha256()
+              .hex();
+    }
     RSAPublicKey key =
         RecordKeys.rsa(
             new BigInteger(family.modulus(), 16), BigInteger.valueOf(family.publicExponent()));

@@ -42,6 +42,7 @@ public record Headline(String kind, String sentence) {
     return switch (RequestKind.of(request)) {
       case DOCUMENT, CMS -> new Headline(DOCUMENT, sign);
       case X509 -> new Headline(CERTIFICATE, sign);
+      case SSH -> new Headline("SSH certificate", sign);
       case CRL -> new Headline(CRL, sign);
       case OCSP -> new Headline("OCSP response", sign);
       case CSR -> new Headline("Certificate request", sign);

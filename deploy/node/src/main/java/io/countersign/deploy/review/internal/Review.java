@@ -10,7 +10,9 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.RequestKind;
+import io.countersign.protocol.internal.ssh.SshCertificate;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -89,13 +91,19 @@ public record Review(
   /** Reviews content as the type that it parses as, whatever the request calls it. */
   private static Review ofBytes(Ring ring, SigningRequest request, byte[] bytes, Page page) {
     if (ring.key(request.key())
-        .filter(key -> KeyCertification.isOfAnotherKey(bytes, key.publicKey()))
+        .filter(key -> KeyCertification.isOfAnotherKey(bytes, key.verificationKey()))
         .isPresent()) {
       page.warn("it certifies a key other than the one that signs");
+    }
+    if (request.algorithm() == SignatureAlgorithm.ED25519
+        && Set.of(28, 32, 48, 64).contains(bytes.length)) {
+      page.warn(
+          "these bytes may be a hash, which OpenPGP and minisign sign in place of a file: check your own copy with --document FILE");
     }
     ContentKind kind = ContentKind.of(bytes);
     return switch (kind) {
       case X509, CRL, CSR, OCSP, CMS, TIMESTAMP -> Asn1Review.of(kind, bytes, page);
+      case SSH -> SshReview.of(SshCertificate.parse(bytes), page);
       case JWS, ADMIN -> TextReview.jws(bytes, page);
       case LICENCE -> LicenceReview.of(ring, bytes, page);
       case UNREADABLE -> {

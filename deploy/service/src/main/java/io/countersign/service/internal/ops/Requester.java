@@ -7,6 +7,7 @@ import io.countersign.client.internal.RingAccess;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
@@ -39,7 +40,11 @@ interface Requester {
 
     @Override
     public Optional<RSAPublicKey> publicKey(String key) {
-      return access.ring().key(key).filter(found -> !found.deleted()).map(Ring.KeySet::publicKey);
+      return access
+          .ring()
+          .key(key)
+          .filter(found -> !found.deleted() && found.family(Family.FROST).isEmpty())
+          .map(Ring.KeySet::publicKey);
     }
 
     @Override

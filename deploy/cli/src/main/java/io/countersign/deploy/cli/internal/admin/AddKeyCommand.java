@@ -17,11 +17,11 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.internal.KeyType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
       "The devices receive their shares in a ceremony while they run. The admin key (swa)"
           + " then signs a configuration record that lists the new keys. See"
           + " docs/administer/administration.md.",
+      "Example: countersign key add release --type ed25519",
       "Example: countersign key add keys.conf",
       ChangeOptions.EXITS
     },
@@ -49,16 +50,22 @@ final class AddKeyCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description =
           "A description of the keys, if the devices are on this machine, or the transcript"
-              + " of a finished ceremony between machines. With --purpose, the key's name.")
+              + " of a finished ceremony between machines. With --type or --purpose, the key's name.")
   private Path file = Path.of("");
 
   @Option(
       names = "--purpose",
-      paramLabel = "unwrap|licence",
+      paramLabel = "PURPOSES",
       description =
-          "Add one key that unwraps secrets and never signs, or one that signs only licences, with"
-              + " the size, devices and threshold of the admin key. The devices must be on this machine.")
+          "Add one key with these purposes, such as ssh,crl, unwrap or licence (default: document). It gets the size, devices and threshold of the admin key. The devices must be on this machine.")
   private Optional<String> purpose = Optional.empty();
+
+  @Option(
+      names = "--type",
+      paramLabel = "rsa|ed25519",
+      description =
+          "Add one key of this type, in the same way (default: rsa). An Ed25519 key has no dealer.")
+  private Optional<String> type = Optional.empty();
 
   @Option(
       names = "--output",
@@ -72,8 +79,8 @@ final class AddKeyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (purpose.isPresent()) {
-      return options.report(addOfPurpose(purpose.get()));
+    if (purpose.isPresent() || type.isPresent()) {
+      return options.report(addOne());
     }
     Clock clock = Clock.systemUTC();
     try (RingUpdater updater = admin.open(options)) {
@@ -102,18 +109,19 @@ final class AddKeyCommand implements Callable<Integer> {
     }
   }
 
-  private ChangeResult addOfPurpose(String typed) throws IOException, InterruptedException {
-    String wanted = typed.strip().toLowerCase(Locale.ROOT);
-    if (!List.of(Purposes.UNWRAP, Purposes.LICENCE).contains(wanted) || output.isPresent()) {
+  private ChangeResult addOne() throws IOException, InterruptedException {
+    Purposes purposes = Purposes.of(List.of(purpose.orElse(Purposes.DOCUMENT)));
+    KeyType wanted = KeyType.parse(type.orElse("rsa"));
+    if (purposes.contains(Purposes.ADMIN) || output.isPresent()) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "--purpose takes only unwrap or licence, and no --output: describe other keys in a file, see"
+          "--type and --purpose make no admin key, and take no --output: describe such keys in a file, see"
               + " docs/administer/administration.md");
     }
     try (RingUpdater updater = admin.open(options)) {
       return new KeyAddition(unlock.mode())
           .add(
-              KeyDealing.ofPurpose(updater, options.home(), file.toString(), wanted),
+              KeyDealing.of(updater, options.home(), file.toString(), wanted, purposes),
               updater,
               this::dealt);
     }

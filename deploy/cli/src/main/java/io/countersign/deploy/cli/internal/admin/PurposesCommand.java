@@ -39,7 +39,7 @@ final class PurposesCommand implements Callable<Integer> {
       index = "1..*",
       arity = "1..*",
       paramLabel = "PURPOSE",
-      description = "document, x509, crl, ocsp, csr, cms, jws or timestamp.")
+      description = "document, x509, crl, ocsp, csr, cms, jws, timestamp or ssh.")
   private List<String> typed = List.of();
 
   @Option(

@@ -1,21 +1,26 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.admin.internal.ca.SshIssuance;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ca.CaResult;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.CertificateOptions;
 import io.countersign.client.ca.CertificateProfile;
 import io.countersign.client.ca.CertificateRequest;
+import io.countersign.client.internal.ssh.SshFiles;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
@@ -44,7 +49,7 @@ final class CaIssueCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "A PKCS#10 request, in PEM or DER.")
+      description = "A PKCS#10 request, in PEM or DER. With --ssh, a public key.")
   private @Nullable Path file;
 
   @Option(
@@ -56,10 +61,9 @@ final class CaIssueCommand implements Callable<Integer> {
   @Option(
       names = "--profile",
       paramLabel = "PROFILE",
-      required = true,
       description =
           "One of server, client, server-client, code-signing, timestamping and intermediate, or a"
-              + " name in --profile-file.")
+              + "  name in --profile-file. With --ssh: user (the default) or host.")
   private String profileName = "";
 
   @Option(
@@ -73,7 +77,8 @@ final class CaIssueCommand implements Callable<Integer> {
   @Option(
       names = "--subject",
       paramLabel = "DN",
-      description = "Use this subject instead of the request's.")
+      description =
+          "Use this subject instead of the request's. With --ssh, the key ID that servers log.")
   private String subject = "";
 
   @Option(
@@ -90,7 +95,7 @@ final class CaIssueCommand implements Callable<Integer> {
       converter = DurationConverter.Days.class,
       description =
           "Lifetime (default: the profile file's, or else 90 for a server, 1825 for timestamping and"
-              + " intermediate, 365 for the others, or until the CA's own certificate ends).")
+              + " intermediate, 365 for the others, or until the CA's own certificate ends). With --ssh: 1 for a user, 90 for a host.")
   private @Nullable Duration lifetime;
 
   @Option(
@@ -123,6 +128,25 @@ final class CaIssueCommand implements Callable<Integer> {
       description = "Where this CA's certificate is published. May be repeated.")
   private List<String> issuerUrls = new ArrayList<>();
 
+  @Option(
+      names = "--ssh",
+      description = "Issue an OpenSSH certificate. The key needs the purpose ssh.")
+  private boolean ssh;
+
+  @Option(
+      names = "--principal",
+      paramLabel = "NAME",
+      split = ",",
+      description = "With --ssh: the users or hosts that it is valid for.")
+  private List<String> principals = new ArrayList<>();
+
+  @Option(
+      names = "--option",
+      paramLabel = "OPTION",
+      description =
+          "With --ssh: an option as for ssh-keygen -O, such as clear, no-pty or force-command=COMMAND. May be repeated.")
+  private List<String> sshOptions = new ArrayList<>();
+
   @Option(names = "--chain", description = "Write the CA's chain after the certificate.")
   private boolean withChain;
 
@@ -138,6 +162,13 @@ final class CaIssueCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (ssh) {
+      return issueSsh();
+    }
+    if (profileName.isEmpty() || !principals.isEmpty() || !sshOptions.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "give either --profile, such as server, or --ssh with --principal");
+    }
     Optional<Path> csr = Optional.ofNullable(file);
     if (csr.isPresent() != forKey.isEmpty()) {
       throw new CommandFailure(ExitCode.LOCAL, "give either a request file or --for-key NAME");
@@ -170,6 +201,40 @@ final class CaIssueCommand implements Callable<Integer> {
       result.value().ifPresent(chain -> Console.say(CertificateText.sentence(chain.get(0))));
       return CaSigning.report(
           result, output, options.json(), chain -> CertificateText.fields(chain.get(0)));
+    }
+  }
+
+  private int issueSsh() throws IOException, InterruptedException {
+    boolean forX509 =
+        withChain
+            || profileFile != null
+            || pathLength != null
+            || !forKey.isEmpty()
+            || !Stream.of(names, domains, crlUrls, ocspUrls, issuerUrls).allMatch(List::isEmpty);
+    if (file == null
+        || principals.isEmpty()
+        || forX509
+        || !List.of("", "user", "host").contains(profileName)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--ssh needs a .pub file and --principal. Besides, it takes only --profile user or host, --subject, --days and --option");
+    }
+    boolean host = profileName.equals("host");
+    Octets key = SshFiles.read(file);
+    OutputFile target = CaSigning.unused(options.output(output, force, List.of(file)));
+    try (Session session = options.session()) {
+      return signing.run(
+          session,
+          new SshIssuance(
+              session.access().key(options.key()),
+              key,
+              host,
+              subject,
+              principals,
+              Objects.requireNonNullElse(lifetime, Duration.ofDays(host ? 90 : 1)),
+              sshOptions,
+              target),
+          options.json());
     }
   }
 }

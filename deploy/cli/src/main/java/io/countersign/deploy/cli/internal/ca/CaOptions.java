@@ -5,10 +5,12 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -39,6 +41,16 @@ final class CaOptions {
           : Optional.of(
               "recommended for a root key, so that its shares open only with their approvers' cards: countersign key settings %s --unlock request"
                   .formatted(key));
+    }
+  }
+
+  Session session() throws IOException, InterruptedException {
+    return Session.current(ring.existing(), Console::say);
+  }
+
+  PublicKey publicKey() throws IOException {
+    try (Session session = Session.open(ring.existing())) {
+      return session.key(key).verificationKey();
     }
   }
 

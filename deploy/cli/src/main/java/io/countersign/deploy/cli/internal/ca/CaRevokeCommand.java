@@ -5,6 +5,9 @@ import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.RevocationReason;
 import io.countersign.client.ca.internal.SerialLookup;
 import io.countersign.client.ca.internal.Serials;
+import io.countersign.client.internal.ssh.SshFiles;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -66,6 +69,9 @@ final class CaRevokeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (output.isSsh()) {
+      return revokeSsh();
+    }
     List<X509Certificate> certificates = CertificateFiles.subjects(files);
     List<Serials.Typed> typed = new ArrayList<>(serials.stream().map(Serials::typed).toList());
     for (Path file : serialFiles) {
@@ -80,6 +86,30 @@ final class CaRevokeCommand implements Callable<Integer> {
           ca,
           inputs,
           crl -> ca.revoke(certificates, numbers, reason, crl.withAllowUnknown(allowUnknown)));
+    }
+  }
+
+  private int revokeSsh() throws IOException, InterruptedException {
+    if (!serialFiles.isEmpty()
+        || !serials.stream()
+            .allMatch(
+                one ->
+                    one.matches("[1-9][0-9]{0,19}")
+                        && new BigInteger(one).bitLength() <= Long.SIZE)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "with --ssh, give certificates, or --serial with the decimal number that sshd logs");
+    }
+    List<BigInteger> numbers = new ArrayList<>(serials.stream().map(BigInteger::new).toList());
+    try (CertificateAuthority ca = options.open()) {
+      for (Path file : files) {
+        numbers.add(SshFiles.serial(file, options.publicKey()));
+      }
+      return output.sign(
+          options,
+          ca,
+          files,
+          crl -> ca.revoke(List.of(), numbers, reason, crl.withAllowUnknown(true)));
     }
   }
 }

@@ -1,6 +1,9 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.admin.internal.ca.SshIssuance;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.file.SignatureOutput;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.sign.JobSigning;
 import io.countersign.client.RequestStatus;
 import io.countersign.client.ca.CaOperation;
@@ -8,6 +11,7 @@ import io.countersign.client.ca.CaResult;
 import io.countersign.client.internal.Reply;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
+import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -32,6 +36,15 @@ final class CaSigning {
       output.requireReplaceable(content -> false);
     }
     return output;
+  }
+
+  /** Issues an OpenSSH certificate, and returns the exit code. */
+  int run(Session session, SshIssuance job, boolean json) throws IOException, InterruptedException {
+    Reply reply =
+        new JobSigning(session, options.signing(), options.waitTime())
+            .run(job.authority().name(), job.output(), job);
+    return Outcomes.report(
+        reply, "output", new SignatureOutput(job.output(), Optional.empty()), json);
   }
 
   /** Runs an operation whose result is one file. */

@@ -1,12 +1,16 @@
 package io.countersign.deploy.cli.internal.ca;
 
 import io.countersign.admin.internal.ca.CrlFile;
+import io.countersign.admin.internal.ca.KrlFile;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.sign.JobSigning;
 import io.countersign.client.ca.CaOperation;
 import io.countersign.client.ca.CaResult;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.CrlOptions;
 import io.countersign.client.ca.RevocationList;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
@@ -53,6 +57,16 @@ final class CrlOutput {
       description = "Replace an existing file that is not a CRL of this key.")
   private boolean force;
 
+  @Option(
+      names = "--ssh",
+      description =
+          "For OpenSSH certificates: serial numbers are decimal, and the output is a KRL for sshd's RevokedKeys (default: KEY.krl).")
+  private boolean ssh;
+
+  boolean isSsh() {
+    return ssh;
+  }
+
   /** Signs a CRL, writes it and returns the exit code. */
   int sign(
       CaOptions options,
@@ -60,6 +74,16 @@ final class CrlOutput {
       List<Path> inputs,
       Function<CrlOptions, CaOperation<RevocationList>> operation)
       throws IOException, InterruptedException {
+    if (ssh) {
+      KrlFile krl = krl(options, inputs);
+      return report(
+          signing.run(
+              operation.apply(CrlOptions.DEFAULT.withLifetime(lifetime)),
+              JobSigning.pendingFile(krl.file()),
+              krl::write),
+          krl.file(),
+          options);
+    }
     CrlFile target = target(options, ca, inputs);
     CrlOptions crl = new CrlOptions(lifetime, false, false, target.published());
     CaResult<RevocationList> result =
@@ -67,14 +91,32 @@ final class CrlOutput {
     if (result.status().isEmpty()) {
       Console.say("all of these are revoked already, so nothing was signed");
     }
-    return report(result, target, options);
+    return report(result, target.file(), options);
   }
 
   /** Writes the ring's newest CRL and returns the exit code. */
   int fetch(CaOptions options, CertificateAuthority ca) throws IOException, InterruptedException {
+    if (ssh) {
+      KrlFile krl = krl(options, List.of());
+      Optional<RevocationList> newest = ca.newestCrl();
+      krl.write(
+          newest.orElseThrow(
+              () ->
+                  new CommandFailure(
+                      ExitCode.LOCAL,
+                      "key " + options.key() + " has no list yet: leave out --fetch")));
+      return report(new CaResult<>(newest, Optional.empty()), krl.file(), options);
+    }
     CrlFile target = target(options, ca, List.of());
     RevocationList crl = target.fetch(ca, options.key());
-    return report(new CaResult<>(Optional.of(crl), Optional.empty()), target, options);
+    return report(new CaResult<>(Optional.of(crl), Optional.empty()), target.file(), options);
+  }
+
+  private KrlFile krl(CaOptions options, List<Path> inputs) throws IOException {
+    String name = output.isEmpty() ? OutputFile.derived(options.key() + ".krl") : output;
+    KrlFile krl = new KrlFile(options.output(name, force, inputs), options.publicKey());
+    krl.requireOwn();
+    return krl;
   }
 
   private CrlFile target(CaOptions options, CertificateAuthority ca, List<Path> inputs)
@@ -83,9 +125,9 @@ final class CrlOutput {
     return CrlFile.of(ca, options.output(name, force, inputs), der);
   }
 
-  private static int report(CaResult<RevocationList> result, CrlFile target, CaOptions options) {
+  private static int report(CaResult<RevocationList> result, OutputFile target, CaOptions options) {
     result.value().ifPresent(CrlOutput::describe);
-    return CaSigning.report(result, target.file().toString(), options.json(), CrlOutput::fields);
+    return CaSigning.report(result, target.toString(), options.json(), CrlOutput::fields);
   }
 
   private static void describe(RevocationList crl) {

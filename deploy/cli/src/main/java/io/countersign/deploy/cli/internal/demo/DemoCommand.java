@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.demo;
 import io.countersign.admin.internal.ring.Readiness;
 import io.countersign.admin.internal.ring.TemporaryRing;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.ring.NewRingOptions;
@@ -11,11 +12,14 @@ import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.cluster.internal.QuietStart;
 import io.countersign.deploy.local.Compilers;
 import io.countersign.deploy.local.JavaCommand;
+import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.Supervisor;
 import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.engine.FastPrimitives;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.internal.ed25519.Sodium;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,10 +66,19 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Approve FILE yourself, in a browser on this machine. No device is killed.")
   private boolean console;
 
+  @Option(
+      names = "--type",
+      paramLabel = "rsa|ed25519",
+      description = "The type of the key that signs FILE (default: rsa).")
+  private String type = "rsa";
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     FastPrimitives.install();
-    DemoFiles files = DemoFiles.of(file, force);
+    DemoFiles files = DemoFiles.of(file, KeyType.parse(type), force);
+    if (files.type() == KeyType.ED25519 && !Sodium.isUsable()) {
+      throw new CommandFailure(ExitCode.LOCAL, Sodium.MISSING);
+    }
     RingPlan plan = shape.plan(RING);
     Path home = Files.createTempDirectory("countersign-demo-");
     TemporaryRing temporary = new TemporaryRing(home, Console::say);
@@ -83,7 +96,11 @@ public final class DemoCommand implements Callable<Integer> {
       DemoFiles files, Path home, RingPlan plan, TemporaryRing temporary, Stages stages)
       throws IOException, InterruptedException {
     stages.begin("== 1. creating a temporary ring in " + home);
-    RingFolder ring = temporary.create(plan, stages::detail);
+    RingFolder ring =
+        temporary.create(
+            plan,
+            files.type() == KeyType.RSA ? LocalPlan.Main.fresh(plan) : LocalPlan.Main.ED25519,
+            stages::detail);
     Optional<ConsoleVisit> visit =
         console
             ? Optional.of(new ConsoleVisit(RingOptions.of(home, RING, true)))

@@ -3,18 +3,23 @@ package io.countersign.deploy.cli.internal.demo;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.client.ToBeSigned;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.Document;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
+import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The file that the demo signs and the two that it writes beside it.
@@ -22,7 +27,7 @@ import java.util.List;
  * @param file the path as the user gave it
  * @param document the file's size and digest
  */
-record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
+record DemoFiles(Path file, Path signature, Path publicKey, Document document, KeyType type) {
   static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
 
   private static final int LONGEST = 4096;
@@ -33,7 +38,7 @@ record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
    * @throws CommandFailure if it is a directory, or an output exists and is not from an earlier
    *     demo
    */
-  static DemoFiles of(String name, boolean force) throws IOException {
+  static DemoFiles of(String name, KeyType type, boolean force) throws IOException {
     Path file = DocumentSource.filePath(name);
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw new CommandFailure(
@@ -41,10 +46,18 @@ record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
     }
     Document document;
     try (InputStream in = Files.newInputStream(file)) {
-      document = Document.read(in, List.of(ALGORITHM.hashAlgorithm()));
+      document =
+          Document.read(
+              in,
+              Set.copyOf(
+                  List.of(ALGORITHM.hashAlgorithm(), type.inPlaceOf(ALGORITHM).hashAlgorithm())));
+    }
+    if (type == KeyType.ED25519 && (document.size() == 0 || document.size() > Wire.MAX_CONTENT)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "the Ed25519 demo takes a file of 1 byte to 1 MiB: name another");
     }
     DemoFiles files =
-        new DemoFiles(file, Path.of(name + ".sig"), Path.of(name + ".public.pem"), document);
+        new DemoFiles(file, Path.of(name + ".sig"), Path.of(name + ".public.pem"), document, type);
     files.output(files.signature());
     files.output(files.publicKey());
     if (!force) {
@@ -86,15 +99,45 @@ record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
   }
 
   private boolean fitTogether() throws IOException {
-    RSAPublicKey key = PublicKeyFile.read(publicKey);
+    PublicKey key = PublicKeyFile.read(publicKey);
     try (InputStream in = Files.newInputStream(signature)) {
-      return SignatureVerifier.verify(
-          key.getModulus(),
-          key.getPublicExponent(),
-          ALGORITHM,
-          document.digest(ALGORITHM),
-          Octets.of(in.readNBytes(LONGEST)));
+      return key instanceof RSAPublicKey
+          ? ToBeSigned.ofDigest("", ALGORITHM, document.digest(ALGORITHM))
+              .isSignedBy(key, Octets.of(in.readNBytes(LONGEST)))
+          : MessageVerifier.verify(
+              key,
+              SignatureAlgorithm.ED25519,
+              document.content().orElse(Octets.EMPTY),
+              Octets.of(in.readNBytes(LONGEST)));
     }
+  }
+
+  /** Returns the command with which OpenSSL verifies the outputs. */
+  String[] verification() {
+    return type == KeyType.RSA
+        ? new String[] {
+          "openssl",
+          "dgst",
+          "-sha256",
+          "-verify",
+          argument(publicKey),
+          "-signature",
+          argument(signature),
+          argument(file)
+        }
+        : new String[] {
+          "openssl",
+          "pkeyutl",
+          "-verify",
+          "-pubin",
+          "-inkey",
+          argument(publicKey),
+          "-rawin",
+          "-in",
+          argument(file),
+          "-sigfile",
+          argument(signature)
+        };
   }
 
   /** Returns the path in a form that a command cannot mistake for an option. */

@@ -16,6 +16,7 @@ import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,6 +57,18 @@ final class DemoSteps {
   void run() throws IOException, InterruptedException {
     stages.begin("== 3. signing " + name() + " in parallel mode: all signers at the same time");
     Octets parallel = signed(sign("parallel", name(), WAIT));
+    if (files.type() == KeyType.RSA) {
+      signSerially(parallel);
+    } else {
+      stages.begin("== 4. the devices generated this Ed25519 key together: nobody ever held it");
+    }
+    write(parallel);
+    loseDevices(parallel);
+    stages.finish();
+    verify(7);
+  }
+
+  private void signSerially(Octets parallel) throws IOException, InterruptedException {
     stages.begin("== 4. signing it in serial mode: one signer after another");
     Octets serial = signed(sign("serial", name(), WAIT));
     if (!parallel.equals(serial)) {
@@ -63,10 +76,6 @@ final class DemoSteps {
     }
     Console.say(
         "   both modes gave the same " + parallel.length() + " bytes: one key, one signature");
-    write(parallel);
-    loseDevices(parallel);
-    stages.finish();
-    verify(7);
   }
 
   /** Signs once a person has approved in the web console. */
@@ -94,7 +103,9 @@ final class DemoSteps {
       // The request follows at once, so the coordinator may still choose the dead devices.
       killUpTo(spare);
       Octets again = signed(sign("parallel", name() + " (again)", WAIT));
-      if (!again.equals(expected)) {
+      if (files.type() == KeyType.ED25519) {
+        write(again); // Each signature has new nonces, so OpenSSL gets this one.
+      } else if (!again.equals(expected)) {
         throw new CommandFailure(ExitCode.INTEGRITY, "the signature differs");
       }
       Console.say("   signed without " + String.join(" and ", killed));
@@ -120,7 +131,9 @@ final class DemoSteps {
       throws IOException, InterruptedException {
     RequestProgress progress = new RequestProgress(stages::detail);
     return session
-        .operation(RequestSpecs.of(files.document(), name, key, DemoFiles.ALGORITHM, mode))
+        .operation(
+            RequestSpecs.of(
+                files.document(), name, key, files.type().inPlaceOf(DemoFiles.ALGORITHM), mode))
         .ask(wait, progress);
   }
 
@@ -165,16 +178,7 @@ final class DemoSteps {
   }
 
   private void verify(int step) throws IOException, InterruptedException {
-    String[] command = {
-      "openssl",
-      "dgst",
-      "-sha256",
-      "-verify",
-      DemoFiles.argument(files.publicKey()),
-      "-signature",
-      DemoFiles.argument(files.signature()),
-      DemoFiles.argument(files.file())
-    };
+    String[] command = files.verification();
     Console.say("== " + step + ". verifying the signature with OpenSSL:");
     Console.print(Shell.line(command));
     Process openssl;

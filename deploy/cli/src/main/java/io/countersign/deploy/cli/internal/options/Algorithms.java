@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.options;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Arguments;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.util.Locale;
 
@@ -19,7 +20,7 @@ public final class Algorithms {
    * @param hash {@code sha256}, {@code sha384} or {@code sha512}, in any usual spelling
    */
   public static SignatureAlgorithm of(String scheme, String hash) {
-    for (SignatureAlgorithm algorithm : SignatureAlgorithm.values()) {
+    for (SignatureAlgorithm algorithm : KeyType.RSA.algorithms()) {
       if (standard(scheme(algorithm)).equals(standard(scheme))
           && standard(hash(algorithm)).equals(standard(hash))) {
         return algorithm;

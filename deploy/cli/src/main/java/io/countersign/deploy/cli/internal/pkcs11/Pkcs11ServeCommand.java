@@ -11,6 +11,7 @@ import io.countersign.deploy.cli.internal.options.NoteOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -105,7 +107,7 @@ final class Pkcs11ServeCommand implements Callable<Integer> {
     ToolSettings settings =
         new ToolSettings(
             options.existing().clientConfig(), keys, certificates, wait, grant, name, note.text());
-    try (RingSigner signer = RingSigner.open(settings, Console::say);
+    try (RingSigner signer = RingSigner.open(settings, Set.of(KeyType.RSA), Console::say);
         TokenServer server =
             TokenServer.listen(
                 socket.orElseGet(Pkcs11ServeCommand::newSocketPath), signer, Console::say)) {

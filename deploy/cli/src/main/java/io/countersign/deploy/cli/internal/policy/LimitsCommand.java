@@ -47,14 +47,15 @@ public final class LimitsCommand implements Callable<Integer> {
       paramLabel = "RULE",
       description =
           "The only names that certificates may have: dns:DOMAIN, email:DOMAIN, email:ADDRESS,"
-              + " upn:DOMAIN, upn:NAME, uri:DOMAIN, ip:RANGE or subject:ATTRIBUTES. Repeat it; it"
+              + " upn:DOMAIN, upn:NAME, uri:DOMAIN, ip:RANGE, subject:ATTRIBUTES or ssh-user:NAME. Repeat it; it"
               + " replaces the list.")
   private List<String> permit = new ArrayList<>();
 
   @Option(
       names = "--exclude",
       paramLabel = "RULE",
-      description = "Names that no certificate may have. Repeat it; it replaces the list.")
+      description =
+          "Names that no certificate may have, also ssh-option:NAME. Repeat it; it replaces the list.")
   private List<String> exclude = new ArrayList<>();
 
   @Option(

@@ -7,6 +7,7 @@ import io.countersign.coordinator.internal.status.Margin;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,11 +51,11 @@ final class StatusText {
     List<Margin> margins = Margin.of(status, ring);
     for (StatusView.KeyView key : status.keys()) {
       lines.add(
-          "  %-8s %-8s RSA-%d  %d-of-%d  %s%s"
+          "  %-8s %-8s %-8s  %d-of-%d  %s%s"
               .formatted(
                   key.name(),
                   key.purpose(),
-                  key.bits(),
+                  KeyType.describe(key.bits()),
                   key.threshold(),
                   key.of(),
                   key.text(),

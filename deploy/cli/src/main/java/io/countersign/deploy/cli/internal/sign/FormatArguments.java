@@ -20,7 +20,7 @@ final class FormatArguments {
       names = "--as",
       paramLabel = "FORMAT",
       description =
-          "Write cms, jws, jar, openpgp, openpgp-clear, sshsig or sigstore (default: a raw RSA"
+          "Write cms, jws, jar, openpgp, openpgp-clear, sshsig, sigstore or minisign (default: a raw"
               + " signature).")
   private Optional<String> format = Optional.empty();
 

@@ -7,7 +7,7 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.sign.OpenPgpExport;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.formats.PublicKeys;
-import io.countersign.client.internal.ssh.SshEncoding;
+import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
@@ -17,6 +17,7 @@ import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.ssh.SshEncoding;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,7 @@ final class PublicKeyCommand implements Callable<Integer> {
       names = "--as",
       paramLabel = "FORM",
       defaultValue = "pem",
-      description = "pem, der, jwk, ssh or openpgp (default: pem).")
+      description = "pem, der, jwk, ssh, minisign or openpgp (default: pem).")
   private String form = "pem";
 
   @Option(
@@ -75,9 +76,9 @@ final class PublicKeyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (!List.of("pem", "der", "jwk", "ssh", "openpgp").contains(form)) {
+    if (!List.of("pem", "der", "jwk", "ssh", "minisign", "openpgp").contains(form)) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "--as is pem, der, jwk, ssh or openpgp, got '" + form + "'");
+          ExitCode.LOCAL, "--as is pem, der, jwk, ssh, minisign or openpgp, got '" + form + "'");
     }
     boolean openPgp = form.equals("openpgp");
     if (openPgp == userId.isEmpty()) {
@@ -156,18 +157,23 @@ final class PublicKeyCommand implements Callable<Integer> {
     byte[] bytes;
     switch (form) {
       case "der" -> {
-        bytes = key.publicKey().getEncoded();
+        bytes = key.verificationKey().getEncoded();
         result.put(form, Base64.getEncoder().encodeToString(bytes));
       }
       case "jwk" -> {
-        Map<String, Object> jwk = PublicKeys.jwk(key.publicKey());
+        Map<String, Object> jwk = PublicKeys.jwk(key.verificationKey());
         bytes = ascii(new String(Json.write(jwk), StandardCharsets.US_ASCII) + "\n");
         result.put(form, jwk);
       }
       case "ssh" -> {
-        String line = SshEncoding.line(key.publicKey()) + " " + name + "\n";
+        String line = SshEncoding.line(key.verificationKey()) + " " + name + "\n";
         bytes = ascii(line);
         result.put(form, line);
+      }
+      case "minisign" -> {
+        String text = MinisignFormat.keyFile(key.verificationKey());
+        bytes = ascii(text);
+        result.put(form, text);
       }
       default -> bytes = ascii(PublicKeyFile.pem(key));
     }

@@ -19,6 +19,7 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
@@ -33,6 +34,8 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,7 +57,7 @@ import picocli.CommandLine.Parameters;
     name = "sign",
     description = {
       "Sign files.",
-      "The result is FILE.sig, an ordinary RSA signature, or the format that --as names. If FILE"
+      "The result is FILE.sig, an ordinary RSA or Ed25519 signature, or the format that --as names. If FILE"
           + " is '-', the command signs standard input and writes to standard output. Several"
           + " files are one batch, which each approver approves once.",
       "Repeating an unfinished command resumes the same request. A format or a batch keeps it in"
@@ -146,6 +149,12 @@ public final class SignCommand implements PlainCommand {
     if (format.isPresent() && byDigest.isPresent()) {
       throw new CommandFailure(ExitCode.LOCAL, "--as needs the file itself, not --digest");
     }
+    if (files.size() > 1
+        && format.filter(one -> one.name().equalsIgnoreCase(MinisignFormat.NAME)).isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "minisign takes two requests for a file, so it has no batches: name one file");
+    }
     List<DocumentSource> sources =
         files.size() < 2 ? List.of(source) : files.stream().map(DocumentSource::new).toList();
     List<Path> inputs =
@@ -162,6 +171,7 @@ public final class SignCommand implements PlainCommand {
         ExpiryNotice.print(own, options.existing());
       }
       Ring.KeySet keySet = session.signingKey(key);
+      algorithm = fitted(algorithm, keySet);
       if (sources.size() > 1) {
         List<FileJob> jobs = new ArrayList<>();
         for (int i = 0; i < sources.size(); i++) {
@@ -183,6 +193,22 @@ public final class SignCommand implements PlainCommand {
             session, formatJob(session, format.get(), source, input.path(), targets.get(0), true));
       }
     }
+  }
+
+  /** Returns the algorithm for the key's type, and refuses options that only RSA has. */
+  private SignatureAlgorithm fitted(SignatureAlgorithm typed, Ring.KeySet keySet) {
+    if (KeyType.of(keySet) == KeyType.RSA) {
+      return typed;
+    }
+    if (digest.isGiven()) {
+      throw new CommandFailure(ExitCode.REFUSED, SigningRule.needsMessage(key));
+    }
+    if (typed.isPss()
+        || (!hash.isEmpty() && typed != SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "key " + key + " is an Ed25519 key: leave out --scheme and --hash");
+    }
+    return SignatureAlgorithm.ED25519;
   }
 
   private FileJob formatJob(
@@ -246,6 +272,7 @@ public final class SignCommand implements PlainCommand {
       RecordSync.refresh(session);
       ExpiryNotice.print(session, options.existing());
       Ring.KeySet keySet = session.signingKey(key);
+      algorithm = fitted(algorithm, keySet);
       Document document =
           byDigest.isPresent() ? byDigest.get() : source.read(List.of(algorithm.hashAlgorithm()));
       PendingRequests.Spec spec =

@@ -1,0 +1,223 @@
+package io.countersign.client.internal.minisign;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.PendingRequests;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.bouncycastle.crypto.digests.Blake2bDigest;
+import org.bouncycastle.crypto.io.DigestOutputStream;
+import org.bouncycastle.util.Arrays;
+
+/**
+ * A minisign signature. It takes two requests: for the file's BLAKE2b hash, and then for that
+ * signature with the trusted comment.
+ */
+public final class MinisignFormat implements SignatureFormat {
+  public static final String NAME = "minisign";
+  private static final String UNTRUSTED = "untrusted comment: ";
+  private static final String TRUSTED = "trusted comment: ";
+  private static final String TIME = "timestamp:";
+  private static final byte[] KEY = {'E', 'd'};
+  private static final byte[] PREHASHED = {'E', 'D'};
+  private static final int PREFIX_BYTES = 10;
+  private static final int VALUE_BYTES = Ed25519Keys.SIGNATURE_BYTES;
+  private static final Pattern KEY_LINE =
+      Pattern.compile("\\s*+(?:untrusted comment:.*+\\s++)?(RW[A-Za-z0-9+/]{54})\\s*+");
+
+  /** Returns the file of a public key. */
+  public static String keyFile(PublicKey key) {
+    return UNTRUSTED
+        + "minisign public key "
+        + HexFormat.of().withUpperCase().formatHex(Arrays.reverse(id(key)))
+        + "\n"
+        + base64(Arrays.concatenate(KEY, id(key), raw(key)))
+        + "\n";
+  }
+
+  /** Reads such a file, or its second line. */
+  public static Optional<PublicKey> readKey(String text) {
+    return Optional.of(KEY_LINE.matcher(text))
+        .filter(Matcher::matches)
+        .map(line -> Base64.getDecoder().decode(line.group(1)))
+        .map(bytes -> Ed25519Keys.of(Arrays.copyOfRange(bytes, PREFIX_BYTES, bytes.length)));
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public String output(String input) {
+    return input + ".minisig";
+  }
+
+  @Override
+  public Set<String> parameters() {
+    return Set.of();
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    byte[] unused = raw(options.key().publicKey());
+    String comment =
+        TIME
+            + options.time().getEpochSecond()
+            + "\tfile:"
+            + PendingRequests.printable(String.valueOf(input.getFileName()))
+            + "\thashed";
+    return new Prepared(message(input), Map.of(Prepared.COMMENT, comment));
+  }
+
+  private static ToBeSigned message(Path document) throws IOException {
+    try (DigestOutputStream hash = new DigestOutputStream(new Blake2bDigest())) {
+      Files.copy(document, hash);
+      return ToBeSigned.of(
+          DetachedSignatures.requestName(document, NAME),
+          Purposes.DOCUMENT,
+          SignatureAlgorithm.ED25519,
+          hash.getDigest());
+    }
+  }
+
+  /**
+   * @param signature both signatures
+   */
+  @Override
+  public void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
+      throws IOException {
+    byte[] both = signature.toByteArray();
+    out.write(
+        String.join(
+                "\n",
+                UNTRUSTED + "signature of the Countersign key " + options.key().name(),
+                base64(
+                    Arrays.concatenate(
+                        PREHASHED,
+                        id(options.key().publicKey()),
+                        Arrays.copyOf(both, VALUE_BYTES))),
+                TRUSTED + prepared.state(Prepared.COMMENT),
+                base64(Arrays.copyOfRange(both, VALUE_BYTES, both.length)),
+                "")
+            .getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Override
+  public boolean recognises(byte[] head) {
+    return DetachedSignatures.text(head).stripLeading().startsWith(UNTRUSTED);
+  }
+
+  @Override
+  public String verify(
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
+      throws IOException {
+    List<String> lines =
+        new String(DetachedSignatures.read(signature), StandardCharsets.UTF_8)
+            .lines()
+            .filter(line -> !line.isBlank())
+            .toList();
+    if (lines.size() != 4 || !lines.get(2).startsWith(TRUSTED)) {
+      throw damaged();
+    }
+    byte[] first = decoded(lines.get(1), PREFIX_BYTES + VALUE_BYTES);
+    if (!Arrays.areEqual(Arrays.copyOf(first, PREHASHED.length), PREHASHED)) {
+      throw DetachedSignatures.bad("it is in minisign's legacy format: verify it with minisign");
+    }
+    byte[] value = Arrays.copyOfRange(first, PREFIX_BYTES, first.length);
+    if (!message(DetachedSignatures.require(document)).isSignedBy(key, Octets.of(value))) {
+      throw DetachedSignatures.bad(
+          "the document or the signature was changed, or another key made it");
+    }
+    byte[] comment = lines.get(2).substring(TRUSTED.length()).getBytes(StandardCharsets.UTF_8);
+    if (!Ed25519Keys.verify(
+        raw(key), Arrays.concatenate(value, comment), decoded(lines.get(3), VALUE_BYTES))) {
+      throw DetachedSignatures.bad("its trusted comment was changed");
+    }
+    return "good minisign signature";
+  }
+
+  @Override
+  public Optional<List<String>> describe(byte[] signingInput) {
+    String comment =
+        signingInput.length > VALUE_BYTES && signingInput.length < 1024
+            ? new String(
+                signingInput,
+                VALUE_BYTES,
+                signingInput.length - VALUE_BYTES,
+                StandardCharsets.UTF_8)
+            : "";
+    return comment.startsWith(TIME)
+        ? Optional.of(
+            List.of(
+                "the trusted comment of a minisign signature",
+                comment,
+                "it follows these bytes: " + base64(Arrays.copyOf(signingInput, VALUE_BYTES))))
+        : Optional.empty();
+  }
+
+  /** A comment is bound to a signature, and says nothing of a document by itself. */
+  @Override
+  public boolean isFor(byte[] signingInput, Path document) {
+    return false;
+  }
+
+  @Override
+  public boolean isFor(SigningRequest request, Path document) throws IOException {
+    return request.algorithm() == SignatureAlgorithm.ED25519
+        && request.size() == VALUE_BYTES
+        && request.matches(VALUE_BYTES, message(document).digest());
+  }
+
+  private static byte[] id(PublicKey key) {
+    return Arrays.copyOf(Octets.of(raw(key)).sha256().toByteArray(), Long.BYTES);
+  }
+
+  private static byte[] raw(PublicKey key) {
+    if (!Ed25519Keys.isEd25519(key)) {
+      throw new FormatException(
+          "minisign needs an Ed25519 key: make one with 'countersign key add NAME --type ed25519'");
+    }
+    return Ed25519Keys.raw(key);
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  private static byte[] decoded(String line, int length) {
+    try {
+      return Optional.of(Base64.getDecoder().decode(line.strip()))
+          .filter(bytes -> bytes.length == length)
+          .orElseThrow(MinisignFormat::damaged);
+    } catch (IllegalArgumentException e) {
+      throw damaged();
+    }
+  }
+
+  private static FormatException damaged() {
+    return DetachedSignatures.bad("the minisign signature is damaged or cut");
+  }
+}
