@@ -14,6 +14,8 @@ import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
@@ -67,7 +69,12 @@ public final class Orders implements AutoCloseable {
         draft ->
             requests.create(
                 RequestSpecs.of(
-                    draft.document(), "bench", key, ALGORITHM, draft.mode(), VALIDITY)));
+                    draft.document(),
+                    "bench",
+                    key,
+                    KeyType.of(key).inPlaceOf(ALGORITHM),
+                    draft.mode(),
+                    VALIDITY)));
   }
 
   /** Like the other constructor, for programs that have the deprecated kind of requests. */
@@ -80,7 +87,12 @@ public final class Orders implements AutoCloseable {
         draft ->
             requests.fresh(
                 new Requests.Wish(
-                    draft.document(), "bench", key, ALGORITHM, draft.mode(), VALIDITY)));
+                    draft.document(),
+                    "bench",
+                    key,
+                    KeyType.of(key).inPlaceOf(ALGORITHM),
+                    draft.mode(),
+                    VALIDITY)));
   }
 
   private Orders(
@@ -131,7 +143,9 @@ public final class Orders implements AutoCloseable {
   Order plain(SigningMode mode) throws IOException {
     byte[] content = content();
     Document document =
-        Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
+        Document.read(
+            new ByteArrayInputStream(content),
+            List.of(KeyType.of(key).inPlaceOf(ALGORITHM).hashAlgorithm()));
     SignedRequest request = requests.apply(new Draft(document, mode.label()));
     return new Order(request, Octets.of(content), List.of());
   }
@@ -163,6 +177,10 @@ public final class Orders implements AutoCloseable {
 
   /** Returns true if the signature is valid for the content. */
   boolean verifies(Octets content, Octets signature) {
+    if (KeyType.of(key) == KeyType.ED25519) {
+      return MessageVerifier.verify(
+          key.verificationKey(), SignatureAlgorithm.ED25519, content, signature);
+    }
     return SignatureVerifier.verify(
         Engines.best().publicPower(),
         key.modulus(),

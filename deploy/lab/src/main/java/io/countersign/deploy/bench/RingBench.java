@@ -273,4 +273,15 @@ public final class RingBench {
         .mapToDouble(ProcessCosts::cpuMilliseconds)
         .toArray();
   }
+
+  /**
+   * Returns the CPU time of devices and coordinators for one of so many approved signatures, in
+   * milliseconds.
+   */
+  public double cpuPerSignature(int count) throws IOException, InterruptedException {
+    List<Order> batch = approved(count);
+    double before = signing();
+    SigningLoad.Measured unused = load.closed(batch, FEW);
+    return (signing() - before) / count;
+  }
 }

@@ -73,7 +73,7 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "PART",
       description =
           "Measure only these parts: ${COMPLETION-CANDIDATES}. Those after demo need --against"
-              + " (default: all up to demo; with --against, all but primitives, tail, serial and"
+              + " (default: primitives to demo; with --against, all but ed25519, primitives, tail, serial and"
               + " start).")
   private List<BenchPart> only = List.of();
 
@@ -127,7 +127,8 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private void measureOwnRing(Workspace workspace) throws IOException, InterruptedException {
-    Set<BenchPart> parts = only.isEmpty() ? BenchPart.withoutOtherBuild() : EnumSet.copyOf(only);
+    Set<BenchPart> parts =
+        only.isEmpty() ? EnumSet.range(BenchPart.primitives, BenchPart.demo) : EnumSet.copyOf(only);
     if (bits != null || !BenchPart.withoutOtherBuild().containsAll(parts)) {
       throw new CommandFailure(
           ExitCode.LOCAL,

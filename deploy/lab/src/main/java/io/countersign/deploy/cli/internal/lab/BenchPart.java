@@ -5,6 +5,7 @@ import java.util.Set;
 
 /** The benchmarks that {@code --only} can select, spelled as on the command line. */
 enum BenchPart {
+  ed25519,
   primitives,
   cost,
   single,
@@ -26,7 +27,7 @@ enum BenchPart {
 
   /** Returns the parts that a running ring is enough for. */
   static Set<BenchPart> withoutOtherBuild() {
-    return EnumSet.range(primitives, demo);
+    return EnumSet.range(ed25519, demo);
   }
 
   /** Returns the parts that have a goal in terms of what users wait for, and the ring's limit. */

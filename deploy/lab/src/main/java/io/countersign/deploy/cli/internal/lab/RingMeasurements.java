@@ -98,6 +98,12 @@ record RingMeasurements(
       if (parts.contains(BenchPart.primitives)) {
         primitives();
       }
+      if (wants(BenchPart.ed25519)) {
+        FrostMeasurements frost = new FrostMeasurements(engine);
+        report.add(frost.signature(folder, session, bench, key.modulusBits()));
+        report.add(frost.share());
+        report.add(frost.generation());
+      }
       boolean capacity = wants(BenchPart.cost, BenchPart.tail) || load.plot != null;
       if (capacity
           || wants(BenchPart.single, BenchPart.batch, BenchPart.refreshed, BenchPart.coordinator)) {

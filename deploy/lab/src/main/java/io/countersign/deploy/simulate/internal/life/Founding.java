@@ -3,7 +3,9 @@ package io.countersign.deploy.simulate.internal.life;
 import io.countersign.deploy.simulate.internal.fault.ByzantineCoordinator;
 import io.countersign.deploy.simulate.internal.fixture.DerivedKeys;
 import io.countersign.deploy.simulate.internal.fixture.FixtureRing;
+import io.countersign.deploy.simulate.internal.fixture.LocalFrostKey;
 import io.countersign.deploy.simulate.internal.fixture.PairedPrimes;
+import io.countersign.deploy.simulate.internal.fixture.SeededEngine;
 import io.countersign.deploy.simulate.internal.fixture.SeededRandom;
 import io.countersign.deploy.simulate.internal.runtime.SimulatedClock;
 import io.countersign.deploy.simulate.internal.site.Client;
@@ -23,6 +25,7 @@ import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.Family;
@@ -38,6 +41,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -60,11 +65,15 @@ record Founding(
   static final int QUORUM = 2;
 
   private static final List<String> DEVICES = List.of("amber", "basalt", "cobalt", "dolomite");
-  private static final Map<Threshold, Founding> MADE = new ConcurrentHashMap<>();
+  private static final Map<List<Object>, Founding> MADE = new ConcurrentHashMap<>();
 
-  /** Returns the ring whose two keys have this threshold, of at most four devices. */
-  static Founding of(Threshold threshold) {
-    return MADE.computeIfAbsent(threshold, Founding::found);
+  /**
+   * Returns the ring whose two keys have this threshold, of at most four devices.
+   *
+   * @param type that of the document key
+   */
+  static Founding of(Threshold threshold, KeyType type) {
+    return MADE.computeIfAbsent(List.of(threshold, type), both -> found(threshold, type));
   }
 
   /** Returns the ring for one run. */
@@ -72,7 +81,13 @@ record Founding(
     return new FixtureRing(record, ring, dealt);
   }
 
-  private static Founding found(Threshold threshold) {
+  private static Founding found(Threshold threshold, KeyType type) {
+    Optional<LocalFrostKey> frost =
+        type == KeyType.RSA
+            ? Optional.empty()
+            : Optional.of(
+                LocalFrostKey.generate(
+                    threshold, new SeededEngine(new Random(0)), new SeededRandom(0)));
     List<String> devices = DEVICES.subList(0, threshold.n());
     Instant now = SimulatedClock.rightAt(Duration.ZERO);
     PairedPrimes primes = new PairedPrimes(FixtureRing.get());
@@ -80,12 +95,17 @@ record Founding(
     Map<KeyId, Dealing> dealt = new HashMap<>();
     List<RingRecord.KeyEntry> keys = new ArrayList<>();
     for (String name : KEYS) {
-      ImportedKey secret = ImportedKey.of(name.equals(RingRecord.SWA) ? admin : primes.ringKey());
-      Dealing dealing =
-          new Dealer(Engines.best(), new SeededRandom(keys.size()))
-              .deal(secret, threshold, Set.of(Family.ADD));
-      PublicRecord sharing = dealing.record(Family.ADD);
-      dealt.put(sharing.keyId(), dealing);
+      PublicRecord sharing;
+      if (name.equals(Client.KEY) && frost.isPresent()) {
+        sharing = frost.get().record();
+      } else {
+        ImportedKey secret = ImportedKey.of(name.equals(RingRecord.SWA) ? admin : primes.ringKey());
+        Dealing dealing =
+            new Dealer(Engines.best(), new SeededRandom(keys.size()))
+                .deal(secret, threshold, Set.of(Family.ADD));
+        sharing = dealing.record(Family.ADD);
+        dealt.put(sharing.keyId(), dealing);
+      }
       keys.add(
           new RingRecord.KeyEntry(
               signed(admin, KeyRecord.TYPE, Json.write(metadata(name, sharing, devices))),
@@ -116,7 +136,7 @@ record Founding(
             keys,
             List.of());
     String record = signed(admin, RingRecord.TYPE, new Configuration(first, policy).firstPayload());
-    FixtureRing known = new FixtureRing(record, FixtureRing.pinned(record), dealt);
+    FixtureRing known = new FixtureRing(record, FixtureRing.pinned(record), dealt).with(frost);
     return new Founding(
         record,
         known.ring(),
@@ -145,18 +165,19 @@ record Founding(
           new KeyRecord.Device(
               holders.size() + 1, device, identity.serial(), Octets.of(identity.spki()).hex()));
     }
+    KeyType type = sharing.family() == Family.FROST ? KeyType.ED25519 : KeyType.RSA;
     return new KeyRecord(
-        purposes.recordVersion(),
+        type.recordVersion(purposes),
         name,
         1,
         purposes.field(),
         sharing.threshold().t(),
-        Map.of(Family.ADD.label(), sharing.keyId().toString()),
-        Map.of("parallel", List.of(Errand.ALGORITHM.label())),
+        Map.of(sharing.family().label(), sharing.keyId().toString()),
+        Map.of("parallel", List.of(type.inPlaceOf(Errand.ALGORITHM).label())),
         holders,
         devices.stream().collect(Collectors.toMap(device -> device, device -> QUORUM)),
         false,
-        true);
+        type == KeyType.RSA);
   }
 
   private static String signed(RSAPrivateCrtKeySpec key, String type, byte[] payload) {

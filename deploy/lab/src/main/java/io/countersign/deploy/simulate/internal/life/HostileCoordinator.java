@@ -6,6 +6,7 @@ import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.Network;
 import io.countersign.deploy.simulate.internal.site.Site;
 import io.countersign.deploy.simulate.internal.site.World;
+import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyEpochs;
@@ -15,7 +16,10 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.Contributions;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
+import io.countersign.protocol.internal.ed25519.NonceCommitment;
+import io.countersign.protocol.internal.ed25519.Point;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.reshare.internal.Run;
 import io.countersign.protocol.reshare.internal.SignedDealing;
@@ -23,6 +27,9 @@ import io.countersign.protocol.reshare.internal.SignedKey;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
+import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.FrostCombiner;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -31,7 +38,6 @@ import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.EnvelopeSealer;
 import io.countersign.protocol.wire.WireMessage;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +49,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -149,22 +157,79 @@ final class HostileCoordinator implements Network.Interceptor {
       }
       votes.add(new DeviceProtocol.Vote(signer, voted.signature()));
     }
-    List<PartialSignature> partials = new ArrayList<>();
+    Map<Integer, Octets> partials = new TreeMap<>();
     for (int signer : signers) {
       if (ask(
               key.device(signer).name(),
               new DeviceProtocol.SignPartially(errand.id(), attempt, hash, votes))
           instanceof DeviceProtocol.PartiallySigned partial) {
-        partials.add(new PartialSignature(signer, new BigInteger(1, partial.y().toByteArray())));
+        partials.put(signer, partial.y());
       }
     }
+    if (sharing.family() == Family.FROST) {
+      varyCommitments(key, errand, attempt, header.hash(), votes, partials);
+    }
     if (partials.size() < signers.size()
-        || !(new Combiner(sharing).combine(header, sharing.encode(header), partials)
+        || !(combine(sharing, header, errand, votes, partials)
             instanceof CombineResult.Combined combined)) {
       return Optional.empty();
     }
     world.trace().say(NAME, "has a signature of " + errand.name());
     return Optional.of(combined.signature().octets());
+  }
+
+  private static CombineResult combine(
+      PublicRecord sharing,
+      SessionHeader header,
+      Errand errand,
+      List<DeviceProtocol.Vote> votes,
+      Map<Integer, Octets> partials) {
+    return sharing.family() == Family.FROST
+        ? FrostCombiner.combine(
+            sharing,
+            votes.stream()
+                .collect(
+                    Collectors.toMap(
+                        DeviceProtocol.Vote::device,
+                        vote -> Contributions.commitment(vote.signature()))),
+            partials,
+            Optional.of(errand.content()))
+        : new Combiner(sharing)
+            .combine(
+                header,
+                sharing.encode(header),
+                partials.entrySet().stream()
+                    .map(one -> PartialSignature.decode(sharing, one.getKey(), one.getValue()))
+                    .toList());
+  }
+
+  /** Asks the first signer again, with another commitment of a corrupt second signer. */
+  private void varyCommitments(
+      Ring.KeySet key,
+      Errand errand,
+      int attempt,
+      HeaderHash header,
+      List<DeviceProtocol.Vote> votes,
+      Map<Integer, Octets> partials) {
+    int victim = votes.get(0).device();
+    int corrupt = votes.get(1).device();
+    IdentitySigner identity = world.known().identity(key.device(corrupt).name());
+    List<DeviceProtocol.Vote> varied = new ArrayList<>(votes);
+    varied.set(
+        1,
+        new DeviceProtocol.Vote(
+            corrupt,
+            Contributions.vote(
+                header,
+                corrupt,
+                Octets.of(new NonceCommitment(Point.BASE, Point.BASE).encode()),
+                bytes -> Octets.of(identity.sign(bytes.toByteArray())))));
+    String device = key.device(victim).name();
+    if (ask(device, new DeviceProtocol.SignPartially(errand.id(), attempt, header.octets(), varied))
+            instanceof DeviceProtocol.PartiallySigned again
+        && !partials.getOrDefault(victim, again.y()).equals(again.y())) {
+      world.trace().broken("I1", device, "answered twice with one pair of nonces");
+    }
   }
 
   /**

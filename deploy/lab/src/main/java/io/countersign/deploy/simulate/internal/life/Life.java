@@ -12,7 +12,9 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.Versions;
+import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,7 +156,8 @@ public final class Life {
   private final Random random;
 
   private Life(long seed, Plan plan, @Nullable Consumer<String> reader) {
-    Founding founding = Founding.of(plan.shape());
+    boolean edwards = seed % 2 == 1 && plan.version() >= Versions.PROOFS && Sodium.isUsable();
+    Founding founding = Founding.of(plan.shape(), edwards ? KeyType.ED25519 : KeyType.RSA);
     this.plan = plan;
     world = World.of(seed, founding.fixture(), Optional.of(caDatabase.path()), reader);
     cast = Cast.of(world, founding, plan.version());

@@ -21,6 +21,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
@@ -97,7 +98,14 @@ final class Requester {
   }
 
   Errand errand(String key, String purpose, String name, Octets content) {
-    return errand(new Client.Order(key, purpose, name, Errand.ALGORITHM, "parallel", content));
+    return errand(
+        new Client.Order(
+            key,
+            purpose,
+            name,
+            KeyType.of(world.known().ring().key(key).orElseThrow()).inPlaceOf(Errand.ALGORITHM),
+            "parallel",
+            content));
   }
 
   private Errand known(SignedRequest request, Octets content) {
@@ -123,9 +131,12 @@ final class Requester {
     signature.ifPresent(
         octets -> {
           signatures.put(errand, octets);
-          PublicKey first = world.known().ring().key(errand.key()).orElseThrow().publicKey();
+          PublicKey first = world.known().ring().key(errand.key()).orElseThrow().verificationKey();
           if (!JavaVerifier.verifies(
-              first, Errand.ALGORITHM, errand.content().toByteArray(), octets)) {
+              first,
+              errand.signed().request().algorithm(),
+              errand.content().toByteArray(),
+              octets)) {
             world.trace().broken("I4", errand.name(), "got a signature that does not verify");
           }
         });
@@ -141,9 +152,9 @@ final class Requester {
                     new Batch.Entry(
                         one.name(),
                         Purposes.DOCUMENT,
-                        Errand.ALGORITHM.label(),
+                        one.signed().request().alg(),
                         one.content().length(),
-                        one.content().sha256().hex(),
+                        one.signed().request().digest(),
                         one.content()))
             .toList();
     Errand batch = errand(Client.KEY, Batch.PURPOSE, "batch", Batch.of(entries).encode());

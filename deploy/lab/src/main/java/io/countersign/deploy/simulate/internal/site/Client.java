@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -84,7 +85,7 @@ public final class Client {
     Random random = world.random(name);
     byte[] document =
         ("Document " + number + " of " + random.nextLong()).getBytes(StandardCharsets.US_ASCII);
-    SignatureAlgorithm[] all = SignatureAlgorithm.values();
+    SignatureAlgorithm[] all = KeyType.RSA.algorithms().toArray(SignatureAlgorithm[]::new);
     SignatureAlgorithm algorithm = all[random.nextInt(all.length)];
     String mode = MODES.get(random.nextInt(MODES.size()));
     Order order = new Order(KEY, "document", "document.txt", algorithm, mode, Octets.of(document));

@@ -8,7 +8,7 @@ import java.security.Signature;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 
-/** Verifies RSA signatures with the JDK, independently of the product's code. */
+/** Verifies signatures with the JDK, independently of the product's code. */
 public final class JavaVerifier {
   private JavaVerifier() {}
 
@@ -18,7 +18,9 @@ public final class JavaVerifier {
     try {
       Signature verifier =
           Signature.getInstance(
-              algorithm.isPss() ? "RSASSA-PSS" : hash.replace("-", "") + "withRSA");
+              algorithm == SignatureAlgorithm.ED25519
+                  ? "Ed25519"
+                  : algorithm.isPss() ? "RSASSA-PSS" : hash.replace("-", "") + "withRSA");
       if (algorithm.isPss()) {
         verifier.setParameter(
             new PSSParameterSpec(
