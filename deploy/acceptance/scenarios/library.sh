@@ -148,6 +148,8 @@ none() {
 json() { "${@:2}" --format json 2>/dev/null | jq -e "$1"; }
 # verifies FILE [PUBLIC_KEY]: openssl accepts FILE.sig, by default under the public key that main had at first.
 verifies() { openssl dgst -sha256 -verify "${2:-$public_key}" -signature "$1.sig" "$1" >/dev/null || fail "openssl rejects $1.sig"; }
+# verifies_ed25519 FILE PUBLIC_KEY
+verifies_ed25519() { must openssl pkeyutl -verify -pubin -inkey "$2" -rawin -in "$1" -sigfile "$1.sig"; }
 # Keeps the public key of main.
 keep_public_key() { cs key public main >"$public_key" 2>/dev/null; }
 # document: writes a file with new content, and prints its name.

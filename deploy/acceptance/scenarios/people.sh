@@ -2,7 +2,7 @@
 # The life of a ring of people. Every party has a home of its own, which stands for its machine, and runs as under systemd.
 # After each step people approve a page of the manual, and openssl accepts its signature under the same public key.
 #
-# The keys swa, main and ca are locked by the people's cards. The key nightly is not, so it allows grants and plain delegation.
+# The keys swa, main, ed and ca are locked by the people's cards. The key nightly is not, so it allows grants and plain delegation.
 steps=(
   cards ceremony approving ca batches unlocking rules held-cards delegation console pipeline accounts
   lost-card leaver added-device replaced-device refresh restored-devices restored-coordinator lost-coordinator
@@ -72,4 +72,11 @@ after_step() {
   cp "$page" .
   people_sign "${page##*/}" --key main
   verifies "${page##*/}"
+  case $1 in ceremony | lost-card | replaced-device | restored-devices | years-later) people_sign_with_ed25519 ;; esac
+}
+people_sign_with_ed25519() {
+  [ -e "$work/ed.pem" ] || cs key public ed >"$work/ed.pem"
+  file=$(document)
+  people_sign "$file" --key ed
+  verifies_ed25519 "$file" "$work/ed.pem"
 }

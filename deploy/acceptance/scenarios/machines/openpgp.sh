@@ -27,15 +27,8 @@ printf -- '-----BEGIN PGP SIGNATURE-----\nFrom here\n\n- x\n\xe4 no final newlin
 LC_ALL=C sed 's/here/there/' notes.txt.asc >changed.asc
 says 1 'BAD signature' gpgv --keyring ./release.gpg changed.asc
 
-# An apt repository. APT_CONFIG is read first, so apt sees none of this machine's settings or sources.
-mkdir -p repo apt/etc/apt/{apt.conf.d,preferences.d,sources.list.d} apt/var/lib/apt/lists/partial apt/var/cache/apt/archives/partial
-printf 'Package: example\nVersion: 1.0\nArchitecture: all\nFilename: ./example_1.0_all.deb\nSize: 1\nDescription: an example\n' >repo/Packages
-apt-ftparchive release repo >Release
-mv Release repo/
+apt_repository release.asc
 says 0 InRelease cs sign repo/Release --as openpgp-clear -o repo/InRelease
-echo "deb [signed-by=$PWD/release.asc] file:$PWD/repo ./" >apt/etc/apt/sources.list
-printf 'Dir "%s";\nDir::State::status "/dev/null";\nAPT::Sandbox::User "%s";\n' "$PWD/apt" "$(id -un)" >apt/apt.conf
-export APT_CONFIG=$PWD/apt/apt.conf
 says 0 InRelease apt-get update --error-on=any
 says 0 'Version: 1.0' apt-cache show example
 sed -i 's/^Date:/Label: changed\n&/' repo/InRelease

@@ -12,6 +12,7 @@ requesters = [ { name = operator } ]
 keys = [
   { name = swa, purpose = admin, bits = 2048, threshold = 2, quorum = 2 }
   { name = main, purpose = document, bits = 2048, threshold = 2, quorum = 2, modes = [ parallel, serial ], unlock = request }
+  { name = ed, type = ed25519, purpose = document, threshold = 2, quorum = 2, unlock = request }
   { name = nightly, purpose = document, bits = 2048, threshold = 2, quorum = 2 }
 ]
 END

@@ -1,0 +1,33 @@
+# shellcheck shell=bash disable=SC2154
+# An Ed25519 key certifies users and an RSA key hosts. A real sshd admits a user until the certificate is revoked.
+user=$(id -un) address=$(free_address)
+must cs key purposes ed ssh crl
+must cs key purposes own document ssh
+must cs key limits ed --permit "ssh-user:$user" --exclude ssh-option:permit-port-forwarding --max-lifetime 1d
+must ssh-keygen -q -N '' -t ecdsa -f user
+must ssh-keygen -q -N '' -t ed25519 -f host
+issue=(ca issue --ssh user.pub --key ed -o user-cert.pub)
+says 3 'ssh-user:other is not permitted' cs "${issue[@]}" --principal "$user,other" --option clear
+says 3 'permit-port-forwarding is excluded' cs "${issue[@]}" --principal "$user"
+says 3 max-lifetime cs "${issue[@]}" --principal "$user" --option clear --days 2
+must cs "${issue[@]}" --principal "$user" --option no-port-forwarding --option 'force-command=echo admitted'
+must cs ca issue --ssh host.pub --key own --profile host --principal 127.0.0.1 -o host-cert.pub
+must cs ca crl --ssh --key ed
+must cs key public ed --as ssh -o users.pub
+echo "@cert-authority * $(cs key public own --as ssh 2>/dev/null)" >known_hosts
+
+printf '%s\n' "ListenAddress $address" "HostKey $PWD/host" "HostCertificate $PWD/host-cert.pub" "TrustedUserCAKeys $PWD/users.pub" "RevokedKeys $PWD/ed.krl" \
+  'AuthorizedKeysFile none' 'AuthenticationMethods publickey' 'PidFile none' >sshd_config
+[ "$user" != root ] || mkdir -p /run/sshd
+/usr/sbin/sshd -De -f "$PWD/sshd_config" 2>sshd.log &
+server=$!
+trap 'kill $server' EXIT
+eventually grep -q listening sshd.log
+login=(ssh -F none -i user -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=yes -o UserKnownHostsFile=known_hosts -p "${address#*:}" 127.0.0.1 false)
+says 0 admitted "${login[@]}"
+says 1 'did not issue it' cs ca revoke --ssh host-cert.pub --key ed
+must cs ca revoke --ssh user-cert.pub --key ed
+says 255 'Permission denied' "${login[@]}"
+has sshd.log revoked
+must cs ca crl --ssh --key ed --fetch -o copy.krl
+says 1 REVOKED ssh-keygen -Qf copy.krl user-cert.pub
