@@ -9,6 +9,8 @@ import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.wire.DeviceProtocol;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -64,5 +66,10 @@ record DeviceInventory(ShareLocks locks, ShareSource shares, DeviceLog log, Nonc
   @Override
   public Octets commit(Octets request, HeaderHash header, Octets message) {
     return nonces.commit(request, header, message);
+  }
+
+  @Override
+  public void bind(Octets request, HeaderHash header, List<DeviceProtocol.Vote> votes) {
+    nonces.bind(request, header, votes);
   }
 }

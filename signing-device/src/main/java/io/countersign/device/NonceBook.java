@@ -11,14 +11,18 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
+import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +45,12 @@ final class NonceBook implements AutoCloseable {
   private static final int MAX_ANSWERS = 1024;
   private static final int RETRY_MILLIS = 200;
 
-  private record Open(HeaderHash header, FrostNonces nonces, Octets message, Duration end) {}
+  private record Open(
+      HeaderHash header,
+      FrostNonces nonces,
+      Octets message,
+      Duration end,
+      Set<List<DeviceProtocol.Vote>> released) {}
 
   private record Answer(Map<Integer, Octets> commitments, Octets partial) {}
 
@@ -86,7 +95,7 @@ final class NonceBook implements AutoCloseable {
     FrostNonces nonces = FrostNonces.generate(engine, random, header, secret());
     Duration end =
         monotonic.get().plus(LIFETIME).plus(PER_MEBIBYTE.multipliedBy(message.length() >> 20));
-    open.put(request, new Open(header, nonces, message, end));
+    open.put(request, new Open(header, nonces, message, end, new HashSet<>()));
     return nonces.commitment();
   }
 
@@ -99,6 +108,24 @@ final class NonceBook implements AutoCloseable {
       Arrays.fill(bytes, (byte) 0);
     }
     return secret;
+  }
+
+  /**
+   * Ties unused nonces to the first votes that release them, which are the ones in the log.
+   *
+   * @throws RefusalException {@code attempt:nonce} for others
+   */
+  synchronized void bind(Octets request, HeaderHash header, List<DeviceProtocol.Vote> votes) {
+    Open found = open.get(request);
+    if (found != null && found.header().equals(header)) {
+      if (!found.released().isEmpty() && !found.released().contains(votes)) {
+        throw new RefusalException(
+            Refusal.Code.ATTEMPT_USED,
+            "attempt:nonce",
+            "this attempt was released with other votes: plan a new one");
+      }
+      found.released().add(votes);
+    }
   }
 
   /**

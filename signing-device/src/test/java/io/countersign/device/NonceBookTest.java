@@ -12,9 +12,11 @@ import io.countersign.protocol.internal.ed25519.Point;
 import io.countersign.protocol.thresholdrsa.FrostFixture;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
 import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,14 @@ class NonceBookTest {
     assertThat(book.commit(REQUEST, HEADER, REQUEST)).isNotEqualTo(own);
     assertThatThrownBy(() -> sign(Map.of(1, own, 2, commitment(1))))
         .hasMessageContaining("own commitment");
+  }
+
+  @Test
+  void tiesThemToTheLoggedVotes() {
+    book.bind(REQUEST, HEADER, List.of(new DeviceProtocol.Vote(2, commitment(1))));
+    assertThatThrownBy(
+            () -> book.bind(REQUEST, HEADER, List.of(new DeviceProtocol.Vote(2, commitment(2)))))
+        .isInstanceOf(RefusalException.class);
   }
 
   @Test

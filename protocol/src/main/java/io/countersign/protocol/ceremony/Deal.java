@@ -99,13 +99,25 @@ public final class Deal {
               given.commitments()));
       List<FrostContribution> all = contributions(key);
       if (all.size() == key.devices().size()) {
-        PublicRecord record = FrostContribution.record(key.tOfN(), all);
+        PublicRecord record = sum(key, all);
         records.put(key.name(), Map.of(Family.FROST, record));
         dealt.put(
             key.name(),
             new CeremonyMessage.DealtKey(
                 key.name(), List.of(PublicRecordEntry.of(record)), List.of()));
       }
+    }
+  }
+
+  /** Valid contributions can cancel out, and nothing shows whose did. */
+  private static PublicRecord sum(PlanKey key, List<FrostContribution> all) {
+    try {
+      return FrostContribution.record(key.tOfN(), all);
+    } catch (CheckFailed e) {
+      throw new CeremonyException(
+          "ceremony:dealt",
+          "",
+          "a device cheated in generating key " + key.name() + ": " + e.detail());
     }
   }
 

@@ -210,6 +210,8 @@ public final class Members {
       member.hello().cards().forEach(card -> keys.add(card.userKey()));
       if (member.seat().kind() == Role.DEVICE) {
         keys.add(member.hello().ceremonyKey());
+      }
+      if (!member.hello().commitment().isEmpty()) {
         keys.add(member.hello().commitment());
       }
       for (String key : keys) {

@@ -34,7 +34,7 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
    * that may allow only one of these.
    */
   private static final Set<String> KEY_ALGORITHMS =
-      Set.of("RS384", "RS512", "PS256", "PS384", "PS512");
+      Set.of("RS384", "RS512", "PS256", "PS384", "PS512", "EdDSA");
 
   /** Headers up to this length are cached. That covers all of ours, one per signer and type. */
   private static final int USUAL_HEADER = 256;

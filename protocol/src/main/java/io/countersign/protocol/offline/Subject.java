@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.internal.policy.LargeContent;
 import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -17,8 +18,8 @@ import java.util.function.Supplier;
  *
  * @param size in bytes
  * @param digest returns its hash under an algorithm's hash function
- * @param content returns its bytes, for an Ed25519 signature. Without them, that signature is tied
- *     to the digest only by the statements of the t devices
+ * @param content returns its bytes, for an Ed25519 signature. Without them, such a signature is not
+ *     verified, and evidence shows only what the t devices state
  */
 public record Subject(
     long size, Function<SignatureAlgorithm, Octets> digest, Supplier<Optional<Octets>> content) {
@@ -33,6 +34,10 @@ public record Subject(
    * @throws EvidenceException {@code request:digest}
    */
   void requireOf(SigningRequest request) {
+    if (request.algorithm() == SignatureAlgorithm.ED25519
+        && (request.size() < 0 || request.size() > LargeContent.limit(request.purpose()))) {
+      throw new EvidenceException("request:digest", "no Ed25519 key signs a document of this size");
+    }
     Octets own = digest.apply(request.algorithm());
     if (!request.matches(size, own)) {
       throw new EvidenceException(
@@ -50,7 +55,9 @@ public record Subject(
    */
   void requireSigned(Ring ring, Ring.KeySet key, SignatureAlgorithm algorithm, Octets signature) {
     if (KeyType.of(key) == KeyType.ED25519 && content.get().isEmpty()) {
-      return; // The caller compares it with the signature that the evidence yields.
+      throw new EvidenceException(
+          "signature",
+          "an Ed25519 signature verifies only with its whole document, of at most 1 MiB: give that to 'countersign verify'");
     }
     Optional<SignatureAlgorithm> found = algorithm(key, signature);
     if (found.isPresent() && found.get() != algorithm) {

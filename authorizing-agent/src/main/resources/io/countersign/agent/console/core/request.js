@@ -54,7 +54,7 @@ export function requireRemark(code, text) {
 /** @param {string} code @param {Document} document @param {boolean} enclosed */
 function requireDocumentForm(code, { name, alg, size, digest }, enclosed) {
   check(/^(RSASSA-(PKCS1-v1_5|PSS)-SHA(256|384|512)|Ed25519)$/.test(alg), code, 'the algorithm is unknown');
-  check(isHex(digest, Number(alg.slice(-3)) / 8), code, 'the digest does not suit the algorithm');
+  check(isHex(digest, Number(hashOf(alg).slice(-3)) / 8), code, 'the digest does not suit the algorithm');
   check(size >= (enclosed ? 0 : -1), code, 'the size is negative');
   const plain = name && name.length <= 255 && !name.includes('/') && !hasControls(name);
   check(plain, code, "a document's name must have 1 to 255 characters, no '/' and no control characters");

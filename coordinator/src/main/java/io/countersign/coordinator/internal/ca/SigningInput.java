@@ -18,6 +18,7 @@ import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
 import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.RSASSAPSSparams;
@@ -84,6 +85,9 @@ public record SigningInput(Ring.KeySet key, Octets id, SigningRequest request, O
   /** Returns true if the algorithm that the content names is the one that will sign it. */
   private boolean isRequested(AlgorithmIdentifier named) {
     SignatureAlgorithm algorithm = request.algorithm();
+    if (algorithm == SignatureAlgorithm.ED25519) {
+      return named.equals(new AlgorithmIdentifier(EdECObjectIdentifiers.id_Ed25519));
+    }
     ASN1ObjectIdentifier hash;
     ASN1ObjectIdentifier pkcs1;
     switch (algorithm.hashAlgorithm()) {

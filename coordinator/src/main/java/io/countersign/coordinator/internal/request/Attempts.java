@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.internal.policy.RevocationRule;
 import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -33,6 +34,9 @@ final class Attempts {
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
 
   private static final String KEY_CHANGED = "the key's record changed since it was planned";
+
+  /** Devices keep their nonces for 30 seconds. */
+  private static final Duration LONGEST_FROST_VOTE = Duration.ofSeconds(20);
 
   private Attempts() {}
 
@@ -155,6 +159,11 @@ final class Attempts {
       fail(step, KEY_CHANGED, List.of(), List.of());
       return;
     }
+    if (step.resolved().record().family() == Family.FROST) {
+      // A signer could vote with other nonces now, and a late honest answer would seem wrong.
+      fail(step, "an Ed25519 attempt is not resumed", List.of(), List.of());
+      return;
+    }
     begin(step);
   }
 
@@ -181,6 +190,10 @@ final class Attempts {
             .scheduling()
             .voteDeadlines()
             .getOrDefault(step.resolved().key().name(), step.limits().voteDeadline());
+    if (step.resolved().record().family() == Family.FROST
+        && deadline.compareTo(LONGEST_FROST_VOTE) > 0) {
+      deadline = LONGEST_FROST_VOTE;
+    }
     ask(step, new Phase.Voting(all(step, signers, deadline.plus(transferTime(step))), Map.of()));
   }
 

@@ -4,6 +4,7 @@ import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.protocol.engine.EngineReport;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.internal.NativeFolder;
+import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +34,14 @@ final class MachineCheck {
     NativeFolder.choose(folder);
     EngineReport first = Engines.report().get(0);
     if (first.usable()) {
-      return Diagnosis.good("arithmetic", first.name() + ", " + first.reason());
+      return Diagnosis.good(
+          "arithmetic",
+          first.name()
+              + ", "
+              + first.reason()
+              + (Sodium.isUsable()
+                  ? ""
+                  : "; without libsodium, so no share of an Ed25519 key loads"));
     }
     return Diagnosis.of(
         "arithmetic",

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,8 +106,11 @@ public record PreparedRequest(
             .array();
     return access.spec(
         first.key(),
-        ToBeSigned.of(first.name(), first.purpose(), first.algorithm(), message),
-        SigningOptions.DEFAULT.withNote(first.note()));
+        ToBeSigned.of(
+            "trusted comment of " + first.name(), first.purpose(), first.algorithm(), message),
+        SigningOptions.DEFAULT
+            .withValidity(Duration.ofSeconds(first.notAfter() - first.notBefore()))
+            .withNote(first.note()));
   }
 
   /**

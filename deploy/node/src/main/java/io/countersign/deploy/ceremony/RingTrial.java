@@ -17,12 +17,16 @@ import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
+import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.FrostCombiner;
+import io.countersign.protocol.thresholdrsa.FrostNonces;
 import io.countersign.protocol.thresholdrsa.Hop;
 import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
 import io.countersign.protocol.thresholdrsa.PartialSigner;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SecretInteger;
 import io.countersign.protocol.thresholdrsa.SerialSigner;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -34,7 +38,9 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -226,19 +232,44 @@ public final class RingTrial {
     SessionHeader header =
         new AttemptPlan(1, record.family().mode(), record.keyId(), record.epoch(), row, signers)
             .header(key, request.request(), request.id());
-    EncodedMessage em = key.record().unwraps() ? capsule(record, header) : record.encode(header);
-    Combiner combiner = new Combiner(record, installed.engine().publicPower());
     try {
       CombineResult result =
-          header.mode() == SigningMode.SERIAL
-              ? combiner.finish(header, em, hops(record, header, em, shares))
-              : combiner.combine(header, em, partials(record, header, em, shares));
+          record.family() == Family.FROST
+              ? frost(record, header, shares)
+              : rsa(key, record, header, shares);
       return result instanceof CombineResult.Combined
           ? Optional.empty()
           : Optional.of(String.valueOf(result));
     } catch (CheckFailed e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
+  }
+
+  private CombineResult rsa(
+      Ring.KeySet key, PublicRecord record, SessionHeader header, List<KeyShare> shares) {
+    EncodedMessage em = key.record().unwraps() ? capsule(record, header) : record.encode(header);
+    Combiner combiner = new Combiner(record, installed.engine().publicPower());
+    return header.mode() == SigningMode.SERIAL
+        ? combiner.finish(header, em, hops(record, header, em, shares))
+        : combiner.combine(header, em, partials(record, header, em, shares));
+  }
+
+  private CombineResult frost(PublicRecord record, SessionHeader header, List<KeyShare> shares) {
+    Map<KeyShare, FrostNonces> nonces = new HashMap<>();
+    try (SecretInteger none = installed.engine().load(new byte[1], 1)) {
+      shares.forEach(
+          share ->
+              nonces.put(
+                  share, FrostNonces.generate(installed.engine(), random, header.hash(), none)));
+    }
+    Map<Integer, Octets> commitments = new HashMap<>();
+    nonces.forEach((share, pair) -> commitments.put(share.device(), pair.commitment()));
+    Map<Integer, Octets> partials = new HashMap<>();
+    nonces.forEach(
+        (share, pair) ->
+            partials.put(
+                share.device(), pair.sign(record, share, commitments, Octets.of(DOCUMENT))));
+    return FrostCombiner.combine(record, commitments, partials, Optional.of(Octets.of(DOCUMENT)));
   }
 
   /** A key of purpose unwrap never signs, so its trial opens an empty capsule. */

@@ -54,7 +54,11 @@ public final class CustodyEffects {
             before.key(order.key()).orElseThrow(),
             order,
             devices(before.record(), order),
-            Map.of(Family.ADD.label(), ""));
+            Map.of(
+                KeyType.of(before.key(order.key()).orElseThrow()) == KeyType.RSA
+                    ? Family.ADD.label()
+                    : Family.FROST.label(),
+                ""));
     String metadata =
         Jws.unsigned("ES256", KeyRecord.TYPE, "pending", Json.write(key)).with(new byte[1]).text();
     return committed(before, order, new RingRecord.KeyEntry(metadata, List.of()));

@@ -59,7 +59,15 @@ public sealed interface NameRule {
         yield new Domain(
             type, value.substring(0, Math.max(0, at)), Domain.typed(value.substring(at + 1)));
       }
-      case SSH_USER, SSH_OPTION -> new Word(type, value);
+      case SSH_USER -> new Word(type, value);
+      case SSH_OPTION -> {
+        if (!value.matches(
+            "permit-((X11|agent|port)-forwarding|pty|user-rc)|no-touch-required|.+@.+")) {
+          throw malformed(
+              value, "an extension of OpenSSH certificates, such as permit-port-forwarding");
+        }
+        yield new Word(type, value);
+      }
       case IP -> Range.parse(value);
       case SUBJECT -> Subject.parse(value);
       default ->
@@ -135,13 +143,12 @@ public sealed interface NameRule {
     }
   }
 
-  /** One user or one extension in OpenSSH certificates, kept in lower case. */
+  /** One user or one extension in OpenSSH certificates. */
   record Word(String type, String value) implements NameRule {
     public Word {
       if (!value.matches("[\\w.@+$-]{1,255}")) {
         throw malformed(value, "a plain name, without wildcards");
       }
-      value = value.toLowerCase(Locale.ROOT);
     }
 
     @Override

@@ -24,8 +24,9 @@ public record NameLimits(List<NameRule> permitted, List<NameRule> excluded) {
         limits.excluded().stream().map(NameRule::parse).toList());
   }
 
+  /** Returns true if no name of an X.509 certificate is limited. */
   boolean isEmpty() {
-    return permitted.isEmpty() && excluded.isEmpty();
+    return permitted.isEmpty() && excluded.stream().allMatch(NameRule.Word.class::isInstance);
   }
 
   /**
@@ -196,6 +197,9 @@ public record NameLimits(List<NameRule> permitted, List<NameRule> excluded) {
     if (rule instanceof NameRule.Domain domain && domain.type().equals(NameRule.DNS)) {
       return name instanceof NameRule.Domain found && domain.hasHost(found.host());
     }
-    return rule.covers(name);
+    // Some systems ignore the case of an account's name.
+    return rule instanceof NameRule.Word
+        ? rule.text().equalsIgnoreCase(name.text())
+        : rule.covers(name);
   }
 }

@@ -21,7 +21,7 @@ final class SshLimits {
     Breach.unless(
         certificate.authority().equals(Octets.of(SshEncoding.key(own))), "it names another CA");
     NameLimits names = NameLimits.of(limits);
-    if (!names.isEmpty()) {
+    if (!names.permitted().isEmpty() || !names.excluded().isEmpty()) {
       certificate
           .principals()
           .forEach(principal -> names.require(name(principal, certificate.host())));

@@ -8,7 +8,9 @@ import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +77,9 @@ public interface ShareInventory {
   default Octets commit(Octets request, HeaderHash header, Octets message) {
     throw new RefusalException(Refusal.Code.NOT_READY, "share", "this device keeps no nonces");
   }
+
+  /** Ties those nonces to the votes of a release, and refuses any other votes from then on. */
+  default void bind(Octets request, HeaderHash header, List<DeviceProtocol.Vote> votes) {}
 
   /** Returns the id of the restore that brought the shares back from a backup, if there was one. */
   default Optional<String> restoreId() {

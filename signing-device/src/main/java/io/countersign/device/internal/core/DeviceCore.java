@@ -32,6 +32,7 @@ import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.Heads;
@@ -217,7 +218,9 @@ public final class DeviceCore {
       return vote(step, from, under.prepare(), Optional.of(under.use()), received.now());
     }
     if (message instanceof SignPartially sign) {
-      return partials.release(step, from, sign, received.now());
+      Step released = partials.release(step, from, sign, received.now());
+      holdings.bind(sign.request(), new HeaderHash(sign.header()), sign.votes());
+      return released;
     }
     if (message instanceof DeviceProtocol.DecryptPartially decrypt) {
       return partials.decrypt(step, from, decrypt, received.now());

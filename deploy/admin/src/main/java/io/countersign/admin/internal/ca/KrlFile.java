@@ -46,7 +46,7 @@ public record KrlFile(OutputFile file, PublicKey authority) {
     if (!lost.isEmpty() && !file.isForced()) {
       throw new AdminException(
           AdminException.Reason.INTEGRITY,
-          "%s revokes the serial number %s, which the ring's list lacks: run 'countersign ca crl --ssh --recover', or revoke it again"
+          "%s revokes the serial number %s, which the ring's list lacks: delete any .pending file beside it, and run 'countersign ca crl --ssh --recover' or revoke it again"
               .formatted(file, Long.toUnsignedString(lost.iterator().next())));
     }
     file.write(

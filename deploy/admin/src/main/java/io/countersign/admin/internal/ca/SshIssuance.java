@@ -12,6 +12,7 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.evidence.internal.NameRule;
 import io.countersign.protocol.internal.ssh.SshCertificate;
 import io.countersign.protocol.internal.ssh.SshEncoding;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -126,6 +127,11 @@ public record SshIssuance(
     } else if (option.matches(
         "verify-required|force-command=.+|source-address=[\\p{XDigit}.:/,]+")) {
       String[] parts = option.split("=", 2);
+      if (parts[0].equals("source-address")) {
+        for (String range : parts[1].split(",", -1)) {
+          NameRule unused = NameRule.parse("ip:" + range);
+        }
+      }
       critical.put(parts[0], parts.length == 2 ? parts[1] : "");
     } else {
       throw new IllegalArgumentException(

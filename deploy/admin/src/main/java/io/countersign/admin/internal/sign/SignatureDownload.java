@@ -64,6 +64,13 @@ public record SignatureDownload(Session session, String id, RequestView first) {
         throw new AdminException(
             Reason.INTEGRITY, "the coordinator shows another name than the request has");
       }
+      if (source.isEmpty()
+          && verified.findings().request().algorithm() == SignatureAlgorithm.ED25519) {
+        session
+            .listener()
+            .progress(
+                "without the file, an Ed25519 signature rests on its devices' word: check it with 'countersign verify'");
+      }
       Octets evidence = state.map(verified::from).orElse(verified.file());
       target.signature().write(reply.signature());
       if (target.evidence().isPresent()) {
@@ -89,6 +96,7 @@ public record SignatureDownload(Session session, String id, RequestView first) {
             "%s is not the document of request %s, which is for '%s': check the id and the file"
                 .formatted(source.get().argument(), view.id(), view.name()));
       }
+      return new Subject(view.size(), wanted -> digest, own::content);
     }
     return new Subject(view.size(), wanted -> digest);
   }

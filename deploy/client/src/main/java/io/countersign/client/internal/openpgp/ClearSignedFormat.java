@@ -101,7 +101,10 @@ public final class ClearSignedFormat extends DocumentSignature {
         Signatures.verify(
             Signatures.madeBy(key, block),
             key,
-            out -> split(signature, new DigestOutputStream(out, signed)));
+            out -> {
+              signed.reset();
+              split(signature, new DigestOutputStream(out, signed));
+            });
     if (document.isPresent() && !Octets.of(signed.digest()).equals(sha256(document.get()))) {
       throw bad("the signed text is not that of the document");
     }

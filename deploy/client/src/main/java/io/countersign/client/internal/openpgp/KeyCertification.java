@@ -6,6 +6,8 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import org.bouncycastle.util.Arrays;
  * signature.
  */
 public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, String userId) {
+  private static final String TITLE = "OpenPGP key certification of ";
   private static final int MAX_USER_ID_BYTES = 255;
 
   /** In a hashed key, the prefix, the length and the version come first. */
@@ -50,15 +53,39 @@ public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, Str
   }
 
   public ToBeSigned toBeSigned() {
+    return trailer().message(whole());
+  }
+
+  /**
+   * Returns what an Ed25519 key's message is the hash of, if the request is for its own
+   * certification.
+   */
+  public static Optional<Octets> behind(SigningKey key, SigningRequest request) {
+    String start = TITLE + key.name() + ": ";
+    if (key.type() != KeyType.ED25519 || !request.name().startsWith(start)) {
+      return Optional.empty();
+    }
+    try {
+      KeyCertification named =
+          new KeyCertification(
+              key, SignatureAlgorithm.ED25519, request.name().substring(start.length()));
+      return named
+          .whole()
+          .content()
+          .filter(whole -> named.toBeSigned().digest().equals(request.dochash()));
+    } catch (FormatException noUserId) {
+      return Optional.empty();
+    }
+  }
+
+  private ToBeSigned whole() {
     byte[] text = userId.getBytes(StandardCharsets.UTF_8);
     byte[] header = ByteBuffer.allocate(5).put(USER_ID_PREFIX).putInt(text.length).array();
-    return trailer()
-        .message(
-            ToBeSigned.of(
-                "OpenPGP key certification of " + key.name(),
-                Purposes.DOCUMENT,
-                algorithm,
-                Arrays.concatenate(OpenPgpKey.of(key).hashed(), header, text, trailer().bytes())));
+    return ToBeSigned.of(
+        TITLE + key.name() + (key.type() == KeyType.RSA ? "" : ": " + userId),
+        Purposes.DOCUMENT,
+        algorithm,
+        Arrays.concatenate(OpenPgpKey.of(key).hashed(), header, text, trailer().bytes()));
   }
 
   /** Returns the armored public key that {@code gpg --import} reads. */

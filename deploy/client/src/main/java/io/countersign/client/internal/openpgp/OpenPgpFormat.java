@@ -83,10 +83,9 @@ public final class OpenPgpFormat extends DocumentSignature implements FromDigest
       Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
     Path signed = DetachedSignatures.require(document);
-    PGPSignature found = Signatures.madeBy(key, DetachedSignatures.read(signature));
-    try (InputStream data = data(signed)) {
-      return "good OpenPGP signature " + Signatures.verify(found, key, data::transferTo);
-    }
+    List<PGPSignature> found = Signatures.madeBy(key, DetachedSignatures.read(signature));
+    return "good OpenPGP signature "
+        + Signatures.verify(found, key, out -> Files.copy(signed, out));
   }
 
   @Override

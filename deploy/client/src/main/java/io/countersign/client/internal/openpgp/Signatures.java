@@ -59,26 +59,30 @@ final class Signatures {
   }
 
   /**
-   * Returns the first signature in a file that the key made. The issuer's fingerprint cannot tell,
-   * because it covers a creation time that a bare key lacks. An Ed25519 signature does not show its
-   * key, so the first one is taken.
+   * Returns the signatures in a file that the key may have made. The issuer's fingerprint cannot
+   * tell, because it covers a creation time that a bare key lacks. An Ed25519 signature does not
+   * show its key, so all of them are tried.
    */
-  static PGPSignature madeBy(PublicKey key, byte[] file) {
+  static List<PGPSignature> madeBy(PublicKey key, byte[] file) {
     List<PGPSignature> all = parse(file);
     if (all.isEmpty()) {
       throw bad("the OpenPGP signature is damaged or cut");
     }
+    List<PGPSignature> own = new ArrayList<>();
     try {
       for (PGPSignature one : all) {
         if (key instanceof RSAPublicKey rsa
             ? one.getKeyAlgorithm() == PublicKeyAlgorithmTags.RSA_GENERAL
                 && DetachedSignatures.isMadeBy(rsa, one.getSignature())
             : one.getKeyAlgorithm() == PublicKeyAlgorithmTags.EDDSA_LEGACY) {
-          return one;
+          own.add(one);
         }
       }
     } catch (PGPException e) {
       throw bad("the OpenPGP signature is damaged");
+    }
+    if (!own.isEmpty()) {
+      return key instanceof RSAPublicKey ? own.subList(0, 1) : own;
     }
     throw new FormatException(
         FormatException.Kind.WRONG_KEY,
@@ -86,8 +90,20 @@ final class Signatures {
             .formatted(all.get(0).getKeyID()));
   }
 
-  /** Verifies a signature, and returns its algorithm and time for the user. */
-  static String verify(PGPSignature signature, PublicKey key, Data data) throws IOException {
+  /** Finds a valid one, and returns its algorithm and time for the user. */
+  static String verify(List<PGPSignature> signatures, PublicKey key, Data data) throws IOException {
+    try {
+      return verify(signatures.get(0), key, data);
+    } catch (FormatException e) {
+      if (signatures.size() == 1) {
+        throw e;
+      }
+      return verify(signatures.subList(1, signatures.size()), key, data);
+    }
+  }
+
+  private static String verify(PGPSignature signature, PublicKey key, Data data)
+      throws IOException {
     SignatureAlgorithm algorithm =
         Trailer.algorithm(signature.getHashAlgorithm())
             .orElseThrow(() -> bad("its hash function is not SHA-256, SHA-384 or SHA-512"));

@@ -187,7 +187,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
   static Subject subject(Posted document) {
     long size = document.count("size").orElseThrow(() -> Posted.malformed("size", "given"));
     Posted digests = new Posted(document.object().path("digests"));
-    return new Subject(size, algorithm -> digest(digests, algorithm));
+    return new Subject(
+        size, algorithm -> digest(digests, algorithm), () -> document.optionalBytes("content"));
   }
 
   private static Octets digest(Posted digests, SignatureAlgorithm algorithm) {

@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.coordinator.internal.ca.CrlContext;
@@ -72,7 +73,15 @@ public record Review(
       case UNLOCK -> UnlockReview.of(ring, request, content, page);
       case UNWRAP -> UnwrapReview.of(ring, request, content, page);
       case ADMIN -> AdminReview.of(ring, request, bytes, page);
-      case DOCUMENT, TYPED, LICENCE, MANDATE, NONE -> ofBytes(ring, request, bytes, page);
+      case DOCUMENT, TYPED, LICENCE, MANDATE, NONE ->
+          ofBytes(
+              ring,
+              request,
+              ring.key(request.key())
+                  .flatMap(key -> KeyCertification.behind(SigningKey.of(ring, key), request))
+                  .map(Octets::toByteArray)
+                  .orElse(bytes),
+              page);
     };
   }
 

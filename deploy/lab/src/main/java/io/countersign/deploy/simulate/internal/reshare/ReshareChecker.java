@@ -102,7 +102,8 @@ public final class ReshareChecker {
                   key.n(),
                   KeyEpochs.epoch(key),
                   KeyEpochs.absent(next, key.name())));
-      if (!key.publicKey().equals(rings.get(0).key(key.name()).orElseThrow().publicKey())) {
+      if (!key.verificationKey()
+          .equals(rings.get(0).key(key.name()).orElseThrow().verificationKey())) {
         trace.broken("I3", node, "keeps a record with another public key for " + key.name());
       }
     }
