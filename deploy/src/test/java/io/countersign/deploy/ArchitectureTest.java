@@ -134,6 +134,7 @@ class ArchitectureTest {
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                 MATHEMATICS,
+                "io.countersign.protocol.internal.ed25519",
                 "java.io..",
                 "java.lang..",
                 "java.math..",
@@ -157,11 +158,13 @@ class ArchitectureTest {
   }
 
   @Test
-  void nativeCodeIsReachedThroughTheEngineOnly() {
+  void nativeCodeIsReachedThroughTheEngineAndSodiumOnly() {
     check(
         noClasses()
             .that()
             .resideOutsideOfPackage(ENGINE)
+            .and()
+            .haveNameNotMatching(".*\\.ed25519\\.Sodium(\\$.*)?")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("com.sun.jna..", "org.conscrypt.."));

@@ -18,7 +18,6 @@ import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DERBitString;
-import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
 import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.RSASSAPSSparams;
@@ -35,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param id the request's id
  */
 public record SigningInput(Ring.KeySet key, Octets id, SigningRequest request, Octets content) {
+  private static final ASN1ObjectIdentifier ED25519 = new ASN1ObjectIdentifier("1.3.101.112");
+
   private static final int SEQUENCE = 0x30;
 
   /** Returns the input of a request that concerns the CA database, else empty. */
@@ -86,7 +87,7 @@ public record SigningInput(Ring.KeySet key, Octets id, SigningRequest request, O
   private boolean isRequested(AlgorithmIdentifier named) {
     SignatureAlgorithm algorithm = request.algorithm();
     if (algorithm == SignatureAlgorithm.ED25519) {
-      return named.equals(new AlgorithmIdentifier(EdECObjectIdentifiers.id_Ed25519));
+      return named.equals(new AlgorithmIdentifier(ED25519));
     }
     ASN1ObjectIdentifier hash;
     ASN1ObjectIdentifier pkcs1;
