@@ -66,8 +66,8 @@ final class PlanAccessCheck {
     keys.forEach(key -> purposes.put(key.name(), List.of(key.purpose().split(",", -1))));
     LimitTerms.problems(policy, purposes).forEach(problems);
     require(
-        !LimitTerms.namesPrincipals(policy),
-        "a new ring cannot have a upn: rule: add it afterwards, with 'countersign key limits'");
+        !LimitTerms.needVersion4(policy),
+        "a new ring cannot have a url: or upn: rule: add it afterwards, with 'countersign key limits'");
     policy.people().forEach(this::person);
     policy.classes().forEach(this::localClass);
     keys.forEach(this::usable);

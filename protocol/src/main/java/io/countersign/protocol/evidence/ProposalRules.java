@@ -42,8 +42,8 @@ final class ProposalRules {
     require(alike.isEmpty(), alike.orElse(""));
     next.parties.values().forEach(party -> checkAddress(before, next, party));
     require(
-        next.formatVersion >= Versions.PROOFS || !LimitTerms.namesPrincipals(next.policy),
-        "a upn: rule needs a record of version 4, because release 0.2.0 cannot read it");
+        next.formatVersion >= Versions.PROOFS || !LimitTerms.needVersion4(next.policy),
+        "a url: or upn: rule needs a record of version 4, because release 0.2.0 cannot read it");
     ModelRules.checkProposal(before, next);
     checkCardModels(before, next);
     checkDeviceModels(before, next);

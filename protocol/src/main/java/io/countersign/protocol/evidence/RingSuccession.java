@@ -95,7 +95,7 @@ final class RingSuccession {
 
   /** Returns the earliest version whose rules could allow a change. */
   static int versionFor(RingView before, Configuration content) {
-    if (LimitTerms.namesPrincipals(content.policy())
+    if (LimitTerms.needVersion4(content.policy())
         || !MembershipRules.gainingServer(before.record, content.record()).isEmpty()
         || OidcRules.areUsed(content.policy())
         || !HotStandbys.all(content.policy().custody()).isEmpty()

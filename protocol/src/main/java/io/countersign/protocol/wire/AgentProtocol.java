@@ -130,6 +130,29 @@ public sealed interface AgentProtocol extends WireMessage {
   /** The reply to {@link RehearseCard}. A node that is busy or lacks the card sends none. */
   record CardRehearsed(Answer answer) implements AgentProtocol {}
 
+  /**
+   * Passes an ACME server's question to the node's validator. Sent only in a ring whose records are
+   * of version 4.
+   *
+   * @param question JSON; empty to ask whether the validator is ready
+   */
+  record AskValidator(long id, String key, Octets question) implements AgentProtocol {}
+
+  /**
+   * The reply to {@link AskValidator}.
+   *
+   * @param statement the node's signature for a challenge that passed; otherwise empty
+   * @param error an error type of RFC 8555, such as {@code dns}; empty for success
+   */
+  record ValidatorAnswered(long id, Octets statement, String error, String detail)
+      implements AgentProtocol {
+    public ValidatorAnswered {
+      statement = statement.length() <= 64 ? statement : Octets.EMPTY;
+      error = Refusal.shown(error, 32);
+      detail = Refusal.shown(detail, 600);
+    }
+  }
+
   /** Asks for the node's status. */
   record AgentProbe(long id) implements AgentProtocol {}
 

@@ -93,4 +93,23 @@ class KeyLimitsTest extends PeopleRingFixture {
             });
     assertThat(LimitTerms.relaxed(limits(""), limits("time-tolerance=6s"))).hasSize(1);
   }
+
+  @Test
+  void anAcmeKeyLeavesNothingOpen() {
+    TestPurposes.revise(MADE, ring, false, "x509", "crl");
+    String terms = "+dns:a.org +url:http://pki.a.org max-lifetime=9d max-crl-validity=1d";
+    refused("with the permitted names", limited("+url:http://pki.a.org"));
+    refused("one url: rule", limited("+dns:a.org acme=server"));
+    refused("no others", limited(terms + " +ip:10.0.0.0/8 acme=server"));
+    refused("needs a max-lifetime", limited(terms + " max-lifetime=1h acme=server"));
+    assertThat(
+            RecordDraft.of(
+                    ring, limited(terms + " acme=server").configuration(now), 1, Wire.MAX_CONTENT)
+                .version())
+        .isEqualTo(4);
+    for (String wider : List.of("", " acme=server-client")) {
+      assertThat(LimitTerms.relaxed(limits(terms + " acme=server"), limits(terms + wider)))
+          .containsExactly("the limit acme is relaxed");
+    }
+  }
 }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** Compares the shipped alert rules and dashboard with the metrics that a node exposes. */
 public final class MonitoringFiles {
-  /** The start of the names of a crypto service's metrics. All others are a coordinator's. */
+  /** The start of the names of a crypto service's metrics. */
   public static final String SERVICE = "countersign_service_";
 
   private static final String FOLDER = "deploy/docs/monitoring";

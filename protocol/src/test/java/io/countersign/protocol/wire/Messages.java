@@ -136,6 +136,8 @@ final class Messages {
             new DeviceProtocol.Rehearse(question),
             new DeviceProtocol.Rehearsed(question.unproved("locked", "")),
             new AgentProtocol.RehearseCard(question),
+            new AgentProtocol.AskValidator(7, "acme", Octets.ofHex("7b7d")),
+            new AgentProtocol.ValidatorAnswered(7, Octets.EMPTY, "dns", "no such name"),
             new AgentProtocol.CardRehearsed(question.unproved("failed", "no card")),
             new Probe(Long.MAX_VALUE),
             new DeviceState(

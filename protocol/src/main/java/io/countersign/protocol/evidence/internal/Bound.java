@@ -6,6 +6,8 @@ import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -19,7 +21,11 @@ public enum Bound {
   MIN_KEY_BITS("min-key-bits", 1024, 15360),
   MAX_CRL_VALIDITY("max-crl-validity", 1, Integer.MAX_VALUE),
   MAX_OCSP_VALIDITY("max-ocsp-validity", 1, Integer.MAX_VALUE),
-  TIME_TOLERANCE("time-tolerance", 1, 3600);
+  TIME_TOLERANCE("time-tolerance", 1, 3600),
+  /** Machines approve only what they have validated. The value is the number of a profile. */
+  ACME("acme", 1, 2);
+
+  private static final List<String> PROFILES = List.of("server", "server-client");
 
   /** The value of {@link #MAX_PATH_LENGTH} that forbids CA certificates. */
   public static final int NO_CA = -1;
@@ -60,6 +66,9 @@ public enum Bound {
    */
   public int parse(String typed) {
     String text = typed.strip();
+    if (this == ACME) {
+      return require(PROFILES.indexOf(text.toLowerCase(Locale.ROOT)) + 1L);
+    }
     if (this == MAX_PATH_LENGTH && text.equalsIgnoreCase(NO_CA_TEXT)) {
       return NO_CA;
     }
@@ -89,6 +98,9 @@ public enum Bound {
   }
 
   private String range() {
+    if (this == ACME) {
+      return String.join(" or ", PROFILES);
+    }
     if (this == MAX_PATH_LENGTH) {
       return NO_CA_TEXT + ", or 0 to " + most;
     }
@@ -97,6 +109,9 @@ public enum Bound {
 
   /** Returns a value as {@link #parse} reads it. */
   public String text(int value) {
+    if (this == ACME) {
+      return PROFILES.get(value == least ? 0 : 1);
+    }
     if (isDuration()) {
       return Durations.text(Duration.ofSeconds(value));
     }

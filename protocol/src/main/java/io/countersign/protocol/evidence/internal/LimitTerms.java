@@ -48,6 +48,7 @@ public final class LimitTerms {
     String key = limits.name();
     try {
       requireForm(limits);
+      AcmeTerms.requireForm(limits, purposes);
     } catch (IllegalArgumentException e) {
       return Optional.of("the limits of key " + key + ": " + e.getMessage());
     }
@@ -153,9 +154,10 @@ public final class LimitTerms {
     }
   }
 
-  /** Tells whether a policy has rules for user principal names, which need records of version 4. */
-  public static boolean namesPrincipals(AccessPolicy policy) {
-    return policy.limits().stream().anyMatch(limits -> hasPrincipal(limits.permitted()));
+  /** Tells whether a policy has upn: or url: rules, which release 0.2.0 cannot read. */
+  public static boolean needVersion4(AccessPolicy policy) {
+    return policy.limits().stream()
+        .anyMatch(limits -> hasPrincipal(limits.permitted()) || CaUrls.of(limits).isPresent());
   }
 
   private static boolean hasPrincipal(List<String> rules) {

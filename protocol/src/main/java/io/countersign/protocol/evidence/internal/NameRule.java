@@ -38,6 +38,7 @@ public sealed interface NameRule {
   String SUBJECT = "subject";
   String SSH_USER = "ssh-user";
   String SSH_OPTION = "ssh-option";
+  String URL = "url";
 
   String type();
 
@@ -60,6 +61,7 @@ public sealed interface NameRule {
             type, value.substring(0, Math.max(0, at)), Domain.typed(value.substring(at + 1)));
       }
       case SSH_USER -> new Word(type, value);
+      case URL -> new Word(type, value.toLowerCase(Locale.ROOT).replaceFirst("/$", ""));
       case SSH_OPTION -> {
         if (!value.matches(
             "permit-((X11|agent|port)-forwarding|pty|user-rc)|no-touch-required|.+@.+")) {
@@ -74,7 +76,7 @@ public sealed interface NameRule {
           throw malformed(
               typed,
               "a name rule: write dns:DOMAIN, email:DOMAIN, email:ADDRESS, upn:DOMAIN,"
-                  + " upn:NAME, uri:DOMAIN, ip:ADDRESS/BITS, subject:ATTRIBUTES, ssh-user:NAME or ssh-option:NAME");
+                  + " upn:NAME, uri:DOMAIN, ip:ADDRESS/BITS, subject:ATTRIBUTES, url:URL, ssh-user:NAME or ssh-option:NAME");
     };
   }
 
@@ -143,10 +145,16 @@ public sealed interface NameRule {
     }
   }
 
-  /** One user or one extension in OpenSSH certificates. */
+  /** One user or one extension in OpenSSH certificates, or the URL at which a CA publishes. */
   record Word(String type, String value) implements NameRule {
     public Word {
-      if (!value.matches("[\\w.@+$-]{1,255}")) {
+      if (type.equals(URL)) {
+        if (!value.matches(
+            "http://([a-z0-9]([a-z0-9-]*[a-z0-9])?\\.)*[a-z0-9]([a-z0-9-]*[a-z0-9])?(:[1-9][0-9]{0,4})?")) {
+          throw malformed(
+              value, "a plain HTTP address without a path, such as http://pki.example.com");
+        }
+      } else if (!value.matches("[\\w.@+$-]{1,255}")) {
         throw malformed(value, "a plain name, without wildcards");
       }
     }

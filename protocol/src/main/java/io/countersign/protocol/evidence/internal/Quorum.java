@@ -172,6 +172,12 @@ public record Quorum(
     if (isOwn(ring, request, agent.name())) {
       return objection("approval:own", ownRequest());
     }
+    if (RequestKind.of(request) == RequestKind.GRANT
+        && policy.kind(agent.name()) == AgentKind.MACHINE
+        && Bound.ACME.in(policy.limits(request.key())).isPresent()) {
+      return objection(
+          "approval:rule", " is a machine, and validates each certificate of an ACME key itself");
+    }
     Optional<AccessPolicy.Machine> machine = policy.machine(agent.name());
     if (machine.isPresent() && machine.get().rules().stream().noneMatch(this::allows)) {
       return objection("approval:rule", " is a machine, and none of its rules allows this request");

@@ -129,6 +129,16 @@ public record NameLimits(List<NameRule> permitted, List<NameRule> excluded) {
     }
   }
 
+  /** Returns why a DNS name, which may be a wildcard, cannot be certified, if it cannot. */
+  public Optional<String> hostProblem(String name) {
+    try {
+      requireHost(name);
+      return Optional.empty();
+    } catch (Breach | IllegalArgumentException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
   private void requireHost(String name) {
     boolean wildcard = name.startsWith("*.");
     NameRule.Domain domain =

@@ -100,7 +100,7 @@ final class Subtrees {
       return List.of(new GeneralName(GeneralName.iPAddress, new DEROctetString(octets)));
     }
     if (!(rule instanceof NameRule.Domain domain)) {
-      return List.of(); // A rule for OpenSSH.
+      return List.of(); // Not a name in an X.509 certificate.
     }
     if (domain.type().equals(NameRule.UPN)) {
       return List.of(); // OpenSSL rejects every UPN under such a constraint.
