@@ -7,6 +7,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.agent.internal.Validator;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -69,6 +71,7 @@ public final class AgentNode {
   private final ContentReceiver largeContent;
   private final CardResponder responder;
 
+  private final ValidatorPool validators;
   private HeadWitness heads;
 
   /** The node's messages. Only {@link FromWire} comes from the network. */
@@ -115,7 +118,8 @@ public final class AgentNode {
       AgentSetup setup,
       List<HostedAgent> hosted,
       NodeEndpoint endpoint,
-      InboundBudget inbound) {
+      InboundBudget inbound,
+      Validator validator) {
     this.inbound = inbound;
     this.context = context;
     context.setLoggerName(AgentNode.class);
@@ -125,7 +129,9 @@ public final class AgentNode {
     this.largeContent = new ContentReceiver(endpoint::send);
     int most = Math.max(1, hosted.size()) * setup.limits().pendingPerAgent();
     // Pending approvals and notices are both bounded, so even a slow disk cannot fill this queue.
-    this.log = GroupCommitter.start(setup.log(), most + NoticeLog.MAX_PENDING);
+    this.log =
+        GroupCommitter.start(setup.log(), most + NoticeLog.MAX_PENDING + ValidatorPool.AT_ONCE);
+    this.validators = new ValidatorPool(validator, setup.ring(), log);
     // Each approval queues its signature, and then the waking of the log.
     this.signers =
         setup
@@ -159,6 +165,15 @@ public final class AgentNode {
    *     node, or an agent occurs twice
    */
   public static Behavior<SealedEnvelope> create(AgentSetup setup, List<HostedAgent> additional) {
+    return create(setup, additional, Validator.NONE);
+  }
+
+  /**
+   * Creates a node that validates ACME challenges. The validator's type is internal, so this method
+   * carries no compatibility promise.
+   */
+  public static Behavior<SealedEnvelope> create(
+      AgentSetup setup, List<HostedAgent> additional, Validator validator) {
     List<HostedAgent> hosted = setup.hostedWith(additional);
     NodeEndpoint endpoint =
         new NodeEndpoint(
@@ -176,7 +191,8 @@ public final class AgentNode {
             context ->
                 Behaviors.withTimers(
                     timers ->
-                        new AgentNode(context, setup, hosted, endpoint, inbound).start(timers)));
+                        new AgentNode(context, setup, hosted, endpoint, inbound, validator)
+                            .start(timers)));
     return InboundGate.create(inbound, node);
   }
 
@@ -186,7 +202,7 @@ public final class AgentNode {
       Ring.Agent agent = setup.ring().agent(one.card().name()).orElseThrow();
       var deps =
           new AgentActor.Dependencies(
-              new AgentCore(setup.ring(), agent, one.policy(), setup.limits()),
+              new AgentCore(setup.ring(), agent, validators.gate(one.policy()), setup.limits()),
               one.card(),
               agent,
               signers,
@@ -243,6 +259,9 @@ public final class AgentNode {
       if (opened.message() instanceof AgentProtocol.RehearseCard ask) {
         return responder.onRehearse(opened.from(), ask.question());
       }
+      if (opened.message() instanceof AgentProtocol.AskValidator ask) {
+        return onAskValidator(opened.from(), ask);
+      }
       if (opened.message() instanceof AgentProtocol.AgentProbe probe) {
         return send(opened.from(), state(probe.id()));
       }
@@ -267,6 +286,16 @@ public final class AgentNode {
         release.run();
       }
     }
+  }
+
+  private Behavior<Message> onAskValidator(String from, AgentProtocol.AskValidator ask) {
+    context.pipeToSelf(
+        validators.answer(ask),
+        (answer, failure) ->
+            failure == null
+                ? new Answer(from, answer)
+                : new LogLost(Objects.requireNonNullElse(failure.getCause(), failure)));
+    return Behaviors.same();
   }
 
   private static Runnable both(Runnable first, Runnable second) {
@@ -417,6 +446,7 @@ public final class AgentNode {
   private Behavior<Message> onStop() throws IOException {
     endpoint.close();
     signers.close();
+    validators.close();
     try (log) {
       hosted.forEach(one -> one.card().close());
     }
