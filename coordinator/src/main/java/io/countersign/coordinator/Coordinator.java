@@ -13,6 +13,7 @@ import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CrlExchange;
+import io.countersign.coordinator.internal.ca.ValidationRelay;
 import io.countersign.coordinator.internal.combine.CombineRunner;
 import io.countersign.coordinator.internal.custody.CustodyInput;
 import io.countersign.coordinator.internal.delegation.DelegationStore;
@@ -96,6 +97,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final InboundRouter arrivals;
   private final RehearsalRelay rehearsals;
   private final CrlExchange crls;
+  private final ValidationRelay validators;
   private final RequestServices parts;
   private final TokenCache tokens;
   private final boolean standbys;
@@ -176,6 +178,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             auditWriter,
             context.messageAdapter(CustodyActor.Notice.class, InternalMessage.FromCustody::new));
     this.crls = CaService.get(context.getSystem()).connect(ring, channel, monotonicClock);
+    this.validators = CaService.get(context.getSystem()).connectValidators(channel, board::latest);
     this.custody = context.spawn(CustodyActor.create(setup, custodyParts), "custody");
     this.rehearsals = new RehearsalRelay(ring, monotonicClock, channel::tell);
     this.arrivals =
@@ -540,7 +543,9 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   private Behavior<Message> onChannelNotice(SecureChannel.Notice notice) {
     if (notice instanceof SecureChannel.Arrived m) {
-      if (!rehearsals.take(m.from(), m.message()) && !crls.take(m.from(), m.message())) {
+      if (!rehearsals.take(m.from(), m.message())
+          && !crls.take(m.from(), m.message())
+          && !validators.take(m.from(), m.message())) {
         arrivals.pass(m.from(), m.message());
       }
     } else if (notice instanceof SecureChannel.Unreadable m) {

@@ -16,9 +16,13 @@ import io.countersign.coordinator.internal.ca.CaStorage;
 import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.ca.CrlExchange;
 import io.countersign.coordinator.internal.ca.KeyChain;
+import io.countersign.coordinator.internal.ca.ValidationRelay;
+import io.countersign.coordinator.internal.status.Expiries;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.AcmeTerms;
+import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.RequesterRights;
 import io.countersign.protocol.internal.x509.RevokedEntry;
 import io.countersign.protocol.internal.x509.RevokedSet;
@@ -27,10 +31,10 @@ import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -42,6 +46,7 @@ import org.slf4j.LoggerFactory;
 final class CaRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(CaRoutes.class);
   private static final int PAGE_MAX = 500;
+  private static final int QUESTION_BYTES_MAX = 256 * 1024;
 
   private final CaService service;
   private final Ring ring;
@@ -79,6 +84,8 @@ final class CaRoutes {
   /** The body of {@code POST /v1/keys/NAME/chain}, and the answer to that and to {@code GET}. */
   record ChainBody(List<Octets> chain) {}
 
+  record ValidationBody(Octets question) {}
+
   CaRoutes(CaService service, Ring ring, BodyReader bodies) {
     this.service = service;
     this.ring = ring;
@@ -96,6 +103,8 @@ final class CaRoutes {
             serial -> onGet(() -> certificate(key.get(), serial))),
         path("crl", () -> onGet(() -> crl(key.get()))),
         path("revocations", () -> onGet(() -> revocations(key.get()))),
+        path("validation", () -> onGet(() -> validation(key.get(), Octets.EMPTY))),
+        path("validation", () -> onPost(() -> validation(request, requester, key.get()))),
         path("chain", () -> onGet(() -> chain(key.get()))),
         path("chain", () -> onPost(() -> importChain(request, requester, key.get()))));
   }
@@ -177,13 +186,44 @@ final class CaRoutes {
     return Problem.notYet("the CA database has no " + what + " for key " + key.name());
   }
 
-  private CompletionStage<HttpResponse> importChain(
+  private CompletionStage<HttpResponse> validation(
       HttpRequest request, String requester, Ring.KeySet key) {
+    requireRight(requester, key);
+    return bodies
+        .read(request, ValidationBody.class)
+        .thenCompose(body -> validation(key, body.question()));
+  }
+
+  private CompletionStage<HttpResponse> validation(Ring.KeySet key, Octets question) {
+    AcmeTerms terms =
+        AcmeTerms.of(ring, key.name())
+            .orElseThrow(
+                () ->
+                    Problem.notYet(
+                        "key " + key.name() + " is no ACME key: see 'countersign key limits'"));
+    if (question.length() > QUESTION_BYTES_MAX) {
+      throw Problem.badRequest("a question has at most " + QUESTION_BYTES_MAX + " bytes");
+    }
+    return service
+        .askValidators(terms, question)
+        .thenApply(reports -> Routes.ok(Map.of("reports", reports)));
+  }
+
+  private void requireRight(String requester, Ring.KeySet key) {
     if (!RequesterRights.hasKey(ring.policy(), requester, key.name())) {
       String why =
           "the requester %s may not use key %s: ask for the right with 'countersign member rights'"
               .formatted(requester, key.name());
       throw Problem.refused(new EvidenceException("request:rights", why), Optional.empty());
+    }
+  }
+
+  private CompletionStage<HttpResponse> importChain(
+      HttpRequest request, String requester, Ring.KeySet key) {
+    requireRight(requester, key);
+    if (AcmeTerms.of(ring, key.name()).isPresent()) {
+      // Under another name, the CRLs of an ACME server would cover nothing.
+      requireRight(requester, ring.swa());
     }
     return bodies
         .read(request, ChainBody.class)
@@ -204,18 +244,39 @@ final class CaRoutes {
                         }));
   }
 
-  /** Returns the end of the chain of each key that has one, in seconds since 1970. */
-  CompletionStage<Map<String, Long>> ends() {
-    return lookUp(
-        database -> {
-          Map<String, Long> ends = new HashMap<>();
-          for (Ring.KeySet key : ring.keys()) {
-            if (!key.deleted()) {
-              database.chain(key).ifPresent(chain -> ends.put(key.name(), chain.notAfter()));
-            }
-          }
-          return ends;
-        });
+  /** Describes each key that has a chain. */
+  CompletionStage<List<Expiries.Authority>> authorities() {
+    return lookUp(database -> ExpiryMetrics.read(database, ring))
+        .thenCompose(
+            dates -> {
+              List<CompletableFuture<Expiries.Authority>> all =
+                  dates.chainEnds().keySet().stream()
+                      .sorted()
+                      .map(key -> authority(key, dates).toCompletableFuture())
+                      .toList();
+              return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+                  .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+            });
+  }
+
+  private CompletionStage<Expiries.Authority> authority(String key, ExpiryMetrics.CaDates dates) {
+    return AcmeTerms.of(ring, key)
+        .map(
+            terms ->
+                service
+                    .askValidators(terms, Octets.EMPTY)
+                    .thenApply(reports -> ValidationRelay.devices(terms, reports)))
+        .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
+        .thenApply(
+            ready ->
+                new Expiries.Authority(
+                    key,
+                    dates.chainEnds().getOrDefault(key, 0L),
+                    dates.thisUpdates().getOrDefault(key, 0L),
+                    dates.nextUpdates().getOrDefault(key, 0L),
+                    LimitTerms.described(ring.policy().limits(key)),
+                    ring.key(key).orElseThrow().record().threshold(),
+                    ready));
   }
 
   private CompletionStage<HttpResponse> answer(CaService.Work<Object> view) {

@@ -106,7 +106,7 @@ record OverviewRoutes(
     return delegations
         .all()
         .thenCombine(
-            authority.ends(),
+            authority.authorities(),
             (given, authorities) ->
                 Expiries.of(setup.ring().snapshot(), given, authorities, setup.clock().instant()))
         .thenApply(Routes::ok);

@@ -12,6 +12,8 @@ import com.networknt.schema.SpecificationVersion;
 import io.countersign.coordinator.MandateSamples;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.KeyRevision;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Mandate;
@@ -20,10 +22,12 @@ import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.sealed.SealedSender;
 import io.countersign.protocol.testing.TestCrls;
 import io.countersign.protocol.testing.TestDelegation;
+import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.HeadStatement;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -230,6 +234,37 @@ class ApiDescriptionTest {
     calls.put(
         "cancelOwn",
         () -> api.call(people, "di", own + "/" + byCard.id().hex() + "/cancel", "cancel"));
+
+    calls.put(
+        "showValidators",
+        () -> {
+          KeyRevision revision =
+              KeyRevision.of(
+                  RING.ring().key(TestRing.MAIN).orElseThrow(),
+                  Purposes.of(List.of("x509", "crl")),
+                  false);
+          people.takeInVersion4(
+              RING.ring(),
+              RingChange.of(RING.ring())
+                  .reviseKey(
+                      revision,
+                      TestPurposes.sign(
+                          RING.dealing(TestRing.MAIN),
+                          SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
+                          revision.unsigned())));
+          people.takeInVersion4(
+              RING.ring(),
+              RingChange.of(RING.ring())
+                  .policy(
+                      policy ->
+                          policy.with(
+                              TestLimits.limits(
+                                  "+dns:test +url:http://pki.test acme=server max-lifetime=9d max-crl-validity=1d"))));
+          return api.send("/v1/keys/main/validation", "", "");
+        });
+    calls.put(
+        "askValidators",
+        () -> api.send("/v1/keys/main/validation", "{\"question\": \"e30=\"}", ""));
 
     Map<String, Operation> operations = operations();
     assertThat(calls.keySet()).containsExactlyInAnyOrderElementsOf(operations.keySet());

@@ -129,7 +129,7 @@ class MetricsTest {
   @Test
   void exposesEveryMetricAndLabelOfTheShippedAlertsAndDashboard() throws IOException {
     String scrape = everything();
-    Predicate<String> own = name -> !name.startsWith(MonitoringFiles.SERVICE);
+    Predicate<String> own = name -> !name.matches("countersign_(service|acme|publisher)_.*");
 
     assertThat(MonitoringFiles.missingFrom(scrape, own)).isEmpty();
     assertThat(MonitoringFiles.missingFrom(scrape.replace("key_margin", "margin"), own))

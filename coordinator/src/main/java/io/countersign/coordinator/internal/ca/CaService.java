@@ -7,10 +7,12 @@ import akka.actor.Scheduler;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
 import akka.dispatch.ExecutionContexts;
+import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.AcmeTerms;
 import io.countersign.protocol.internal.policy.LargeContent;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.GroupCommitter;
@@ -33,6 +35,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +65,7 @@ public final class CaService implements akka.actor.Extension {
   private final Semaphore admitting = new Semaphore(ADMITTING_BYTES);
   private volatile @Nullable GroupCommitter log;
   private volatile Optional<CrlExchange> devices = Optional.empty();
+  private volatile Optional<ValidationRelay> validators = Optional.empty();
 
   /** Work on the database, which may block. */
   public interface Work<T> {
@@ -106,6 +110,26 @@ public final class CaService implements akka.actor.Extension {
     CrlExchange exchange = new CrlExchange(this, ring, calls, clock);
     devices = Optional.of(exchange);
     return exchange;
+  }
+
+  /** Connects ACME servers with the validators. The caller passes their messages to the result. */
+  public ValidationRelay connectValidators(
+      ActorRef<SecureChannel.Message> channel, Supplier<Health> health) {
+    ValidationRelay relay =
+        new ValidationRelay(
+            channel::tell,
+            health,
+            (pause, task) ->
+                scheduler.scheduleOnce(pause, task, ExecutionContexts.fromExecutor(Runnable::run)));
+    validators = Optional.of(relay);
+    return relay;
+  }
+
+  public CompletionStage<List<ValidationRelay.Report>> askValidators(
+      AcmeTerms terms, Octets question) {
+    return validators
+        .map(relay -> relay.ask(terms, question))
+        .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
   }
 
   /** Returns what each device knows beyond the database; empty for one that does not answer. */

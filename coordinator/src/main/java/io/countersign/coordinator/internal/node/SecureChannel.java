@@ -53,7 +53,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
    * Sends a configuration record or a question for one, but only if the node has announced that it
    * reads this format. Either is sent again after the node's next status report.
    */
-  record SendRecord(Send send, int formatVersion) implements Message {}
+  public record SendRecord(Send send, int formatVersion) implements Message {}
 
   /** Sends several records in one message if the node reads that, and otherwise only the first. */
   record SendRecords(SendRecord all, SendRecord first) implements Message {}

@@ -13,7 +13,7 @@ import java.util.Set;
  * The end dates in a ring, soonest first; the JSON of {@code GET /v1/overview/expiries}. Times are
  * seconds since 1970.
  */
-public record Expiries(long time, List<Expiry> expiries) {
+public record Expiries(long time, List<Expiry> expiries, List<Authority> authorities) {
   private static final Set<String> IN_FORCE = Set.of(DelegationView.ACTIVE, DelegationView.PENDING);
 
   /**
@@ -23,14 +23,27 @@ public record Expiries(long time, List<Expiry> expiries) {
   public record Expiry(String kind, String name, long notAfter) {}
 
   /**
-   * @param authorities the end of each CA key's certificate chain
+   * A key with a certificate chain.
+   *
+   * @param crlFrom the dates of its newest CRL; 0 if there is none
+   * @param limits as text, by label
+   * @param validators for an ACME key, the devices whose validators are ready; otherwise empty
    */
+  public record Authority(
+      String key,
+      long notAfter,
+      long crlFrom,
+      long crlUntil,
+      Map<String, String> limits,
+      int threshold,
+      List<String> validators) {}
+
   public static Expiries of(
-      Ring ring, List<DelegationView> delegations, Map<String, Long> authorities, Instant now) {
+      Ring ring, List<DelegationView> delegations, List<Authority> authorities, Instant now) {
     List<Expiry> all = new ArrayList<>();
     ring.record().cards().forEach((name, end) -> all.add(new Expiry("card", name, end)));
     Ages.certificates(ring).forEach((name, end) -> all.add(new Expiry("tls", name, end)));
-    authorities.forEach((name, end) -> all.add(new Expiry("ca", name, end)));
+    authorities.forEach(one -> all.add(new Expiry("ca", one.key(), one.notAfter())));
     delegations.stream()
         .filter(Expiries::hasEndAhead)
         .forEach(one -> all.add(new Expiry("delegation", one.text(), one.until())));
@@ -38,7 +51,7 @@ public record Expiries(long time, List<Expiry> expiries) {
         Comparator.comparingLong(Expiry::notAfter)
             .thenComparing(Expiry::kind)
             .thenComparing(Expiry::name));
-    return new Expiries(now.getEpochSecond(), List.copyOf(all));
+    return new Expiries(now.getEpochSecond(), List.copyOf(all), authorities);
   }
 
   /** Returns true for a delegation that is in force or will be. A role has no end. */
