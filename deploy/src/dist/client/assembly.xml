@@ -22,6 +22,8 @@
         <exclude>HikariCP-*</exclude>
         <exclude>postgresql-*</exclude>
         <exclude>angus-*</exclude>
+        <exclude>dnsjava-*</exclude>
+        <exclude>httpcore5-*</exclude>
         <exclude>jakarta.*</exclude>
         <exclude>prometheus-*</exclude>
         <exclude>unboundid-*</exclude>

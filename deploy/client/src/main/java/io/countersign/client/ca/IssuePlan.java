@@ -4,6 +4,7 @@ import io.countersign.client.ClientException;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.internal.Bound;
+import io.countersign.protocol.evidence.internal.CaUrls;
 import io.countersign.protocol.internal.policy.NameLimits;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
@@ -60,7 +61,7 @@ record IssuePlan(
             .filter(half -> half.compareTo(Certificates.BACKDATING) < 0)
             .orElse(Certificates.BACKDATING);
     byte[] content =
-        Certificates.issued(issuer, inherited, request, profile, serial, early, clock.instant());
+        Certificates.issued(issuer, inherited, request, withUrls(), serial, early, clock.instant());
     profile.policies().check(issuer, notes);
     describe(issuer, Certificates.preview(content), notes);
     String subject = request.subject().isEmpty() ? request.names().get(0) : request.subject();
@@ -71,6 +72,26 @@ record IssuePlan(
             "x509",
             content,
             Map.of()));
+  }
+
+  /** Returns the profile, with the key's own URLs where it has none. */
+  private CertificateProfile withUrls() {
+    String key = database.key().name();
+    List<String> purposes =
+        ring.keys().stream()
+            .filter(one -> one.name().equals(key))
+            .flatMap(one -> one.purposes().stream())
+            .toList();
+    return CaUrls.of(ring.limits(key))
+        .map(
+            urls ->
+                CertificateOptions.of(profile.kind())
+                    .withUrls(
+                        purposes.contains("crl") ? List.of(urls.crl()) : List.of(),
+                        purposes.contains("ocsp") ? List.of(urls.ocsp()) : List.of(),
+                        List.of(urls.issuer())))
+        .map(stored -> profile.with(stored).with(profile.options()))
+        .orElse(profile);
   }
 
   /** Says what the requester may not expect, while there is time to cancel. */

@@ -63,6 +63,13 @@ public final class Submitter {
         .run(request, content, wait);
   }
 
+  /** As {@link #run}, for a request that nobody watches, so that one call usually does. */
+  public Answer runUnwatched(SignedRequest request, Optional<Octets> content, Duration wait)
+      throws InterruptedException {
+    return new RequestPoller<>(new Calls(coordinators, Map.of()), clock, seen -> {})
+        .run(request, content, wait, ENTRY_HELD);
+  }
+
   /** Submits an entry of an approved batch. Nobody watches it, so one call usually does. */
   Answer sendEntry(
       SignedRequest use, Optional<Octets> content, String batch, int slot, Duration wait)

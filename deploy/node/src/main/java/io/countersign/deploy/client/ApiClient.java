@@ -1,11 +1,13 @@
 package io.countersign.deploy.client;
 
 import io.countersign.client.ClientException;
+import io.countersign.client.ca.internal.CrlAnswer;
 import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Submitter;
+import io.countersign.client.internal.acme.ValidatorReports;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
@@ -301,6 +303,16 @@ public final class ApiClient {
   /** Returns what the devices know of a key's CRLs beyond the CA database. The type is internal. */
   public DeviceCrls deviceCrls(String key) throws InterruptedException {
     return DeviceCrls.read(get("/v1/keys/" + key + "/" + DeviceCrls.RESOURCE, Duration.ZERO));
+  }
+
+  /** Asks which validators of an ACME key are ready. The type is internal. */
+  public ValidatorReports validators(String key) throws InterruptedException {
+    return ValidatorReports.read(get(ValidatorReports.path(key), Duration.ZERO));
+  }
+
+  /** Returns the newest CRL of a key in DER, unverified. */
+  public Octets crl(String key) throws InterruptedException {
+    return CrlAnswer.read(get("/v1/keys/" + key + "/crl", Duration.ZERO));
   }
 
   /** Lists all delegations and roles of a ring of version 3. The type is internal. */

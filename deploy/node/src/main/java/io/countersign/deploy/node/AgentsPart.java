@@ -11,11 +11,14 @@ import io.countersign.agent.Card;
 import io.countersign.agent.HostedAgent;
 import io.countersign.agent.PinFile;
 import io.countersign.agent.internal.CardLocation;
+import io.countersign.agent.internal.Validator;
 import io.countersign.agent.internal.console.ConsoleHistory;
 import io.countersign.agent.internal.delegation.DelegationHistory;
 import io.countersign.agent.internal.held.HeldHistory;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.node.internal.validator.ChallengeCheck;
+import io.countersign.deploy.node.internal.validator.SiteValidator;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.LogMemory;
@@ -24,6 +27,7 @@ import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.RecordMark;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -48,6 +52,7 @@ final class AgentsPart implements NodePart {
   private final Clock clock;
   private Optional<HeldKeysPart> heldKeys = Optional.empty();
   private Optional<ConsolePart> console = Optional.empty();
+  private Validator validator = Validator.NONE;
 
   private AgentsPart(
       String name,
@@ -126,6 +131,11 @@ final class AgentsPart implements NodePart {
     return part;
   }
 
+  /** Lets the node validate ACME challenges, with the settings in its directory. */
+  void validateFrom(Path folder) {
+    validator = new SiteValidator(name, keys.identity(), new ChallengeCheck(folder), clock);
+  }
+
   @Override
   public void ended() {
     heldKeys.ifPresent(HeldKeysPart::close);
@@ -182,6 +192,7 @@ final class AgentsPart implements NodePart {
             ProcessMemory::residentBytes,
             AgentLimits.DEFAULT,
             keys.records()),
-        enrolled);
+        enrolled,
+        validator);
   }
 }

@@ -34,7 +34,9 @@ class NodeParts {
       return DevicePart.open(config, device, keys, clock, this::log);
     }
     if (config.part() instanceof NodeConfig.AgentsPart agents) {
-      return AgentsPart.open(config, agents, keys, clock);
+      AgentsPart part = AgentsPart.open(config, agents, keys, clock);
+      directory.ifPresent(part::validateFrom);
+      return part;
     }
     if (config.part() instanceof NodeConfig.MessageServerPart server) {
       return MessageServerPart.open(config, server, keys, clock, this::log);

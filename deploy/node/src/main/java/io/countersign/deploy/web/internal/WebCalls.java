@@ -1,8 +1,10 @@
 package io.countersign.deploy.web.internal;
 
 import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
 import akka.stream.Materializer;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
@@ -10,10 +12,12 @@ import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
 /** Admits the calls of a {@link WebServer} within its limits, and runs their routes. */
@@ -37,11 +41,18 @@ final class WebCalls {
   private final Executor threads;
   private final Materializer streams;
   private final CallRate rate;
+  private final Function<Refusal, Reply> refusals;
   private final Slots running = new Slots(RUNNING, RUNNING_PER_ADDRESS);
   private final Slots medium = new Slots(16, 4);
   private final Slots large = new Slots(2, 1);
 
-  WebCalls(List<WebRoute> routes, Executor threads, Materializer streams, Clock clock) {
+  WebCalls(
+      List<WebRoute> routes,
+      Executor threads,
+      Materializer streams,
+      Function<Refusal, Reply> refusals,
+      Clock clock) {
+    this.refusals = refusals;
     this.routes = List.copyOf(routes);
     this.threads = threads;
     this.streams = streams;
@@ -54,7 +65,8 @@ final class WebCalls {
   CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller, Runnable rules) {
     Exchange exchange = new Exchange(request, caller);
     if (!rate.admits(caller) || !running.take(caller)) {
-      return CompletableFuture.completedFuture(exchange.respond(Refusal.tooManyCalls().reply()));
+      return CompletableFuture.completedFuture(
+          exchange.respond(refusals.apply(Refusal.tooManyCalls())));
     }
     return CompletableFuture.supplyAsync(
         () -> {
@@ -85,15 +97,16 @@ final class WebCalls {
         rules.run();
         return route();
       } catch (Refusal e) {
-        return e.reply();
+        return refusals.apply(e);
       } catch (EvidenceException e) {
-        return Reply.problem(400, e.check(), String.valueOf(e.getMessage()));
+        return refusals.apply(new Refusal(400, e.check(), String.valueOf(e.getMessage())));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        return Refusal.stopping().reply();
+        return refusals.apply(Refusal.stopping());
       } catch (IOException | RuntimeException e) {
         LoggerFactory.getLogger(WebServer.class).error("a call failed", e);
-        return Reply.problem(500, "internal", "the call failed: see the server's output");
+        return refusals.apply(
+            new Refusal(500, "internal", "the call failed: see the server's output"));
       }
     }
 
@@ -110,7 +123,10 @@ final class WebCalls {
               new WebRoute.Call(
                   path.substring(route.path().length()),
                   caller,
-                  name -> BrowserRules.header(request, name),
+                  name ->
+                      name.equals("Content-Type")
+                          ? Optional.of(request.entity().getContentType().mediaType().toString())
+                          : BrowserRules.header(request, name),
                   () -> body(route.maxBytes()),
                   request.getUri().query().toMap(),
                   ClientCertificates.of(request)));
@@ -154,6 +170,10 @@ final class WebCalls {
       return HttpResponse.create()
           .withStatus(reply.status())
           .addHeaders(BrowserRules.HEADERS)
+          .addHeaders(
+              reply.headers().stream()
+                  .<HttpHeader>map(one -> RawHeader.create(one.getKey(), one.getValue()))
+                  .toList())
           .withEntity(ContentTypes.parse(reply.type()), reply.body().toByteArray());
     }
   }

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -86,14 +87,17 @@ public final class WebServer implements AutoCloseable {
       IntFunction<URI> originAt,
       List<WebRoute> routes,
       Optional<DirectRoute> direct,
+      Optional<Function<Refusal, Reply>> protocol,
       Clock clock)
       throws IOException {
     Config settings = ConfigFactory.parseString(SETTINGS + (direct.isPresent() ? API : ""));
     system = ActorSystem.create("web", settings.withFallback(ConfigFactory.defaultReference()));
     Materializer streams = Materializer.matFromSystem(system);
-    WebCalls calls = new WebCalls(routes, threads, streams, clock);
+    WebCalls calls = new WebCalls(routes, threads, streams, protocol.orElse(Refusal::reply), clock);
     Listener.Service service =
-        direct.isPresent() ? new Api(calls, direct.get(), streams) : new Service(calls);
+        direct.isPresent()
+            ? new Api(calls, direct.get(), streams)
+            : new Service(calls, protocol.isEmpty());
     Listener listener =
         new Listener(system, ServerSettings.create(system), tls, CONNECTIONS, IDLE, service);
     try {
@@ -135,6 +139,7 @@ public final class WebServer implements AutoCloseable {
         port -> origin,
         routes,
         Optional.empty(),
+        Optional.empty(),
         clock);
   }
 
@@ -164,6 +169,7 @@ public final class WebServer implements AutoCloseable {
         port -> URI.create("https://localhost:" + port),
         routes,
         Optional.of(direct),
+        Optional.empty(),
         clock);
   }
 
@@ -181,6 +187,31 @@ public final class WebServer implements AutoCloseable {
         bound -> URI.create("http://localhost" + (bound == 80 ? "" : ":" + bound)),
         routes,
         Optional.empty(),
+        Optional.empty(),
+        clock);
+  }
+
+  /**
+   * Listens for the clients of a standard protocol, under any name. No route may trust a cookie or
+   * an address.
+   *
+   * @param refusals words the server's own refusals in that protocol
+   * @throws IOException if the address cannot be bound
+   */
+  public static WebServer protocol(
+      InetSocketAddress address,
+      Optional<Supplier<SSLContext>> tls,
+      List<WebRoute> routes,
+      Function<Refusal, Reply> refusals,
+      Clock clock)
+      throws IOException {
+    return new WebServer(
+        address,
+        tls.map(context -> () -> engine(context.get())),
+        port -> URI.create((tls.isPresent() ? "https" : "http") + "://localhost:" + port),
+        routes,
+        Optional.empty(),
+        Optional.of(refusals),
         clock);
   }
 
@@ -204,14 +235,21 @@ public final class WebServer implements AutoCloseable {
   private final class Service implements Listener.Service {
     private final WebCalls calls;
 
-    Service(WebCalls calls) {
+    private final boolean forBrowsers;
+
+    Service(WebCalls calls, boolean forBrowsers) {
+      this.forBrowsers = forBrowsers;
       this.calls = calls;
     }
 
     @Override
     public CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller) {
       return origin.thenCompose(
-          own -> calls.answer(request, caller, () -> BrowserRules.check(request, own)));
+          own ->
+              calls.answer(
+                  request,
+                  caller,
+                  forBrowsers ? () -> BrowserRules.check(request, own) : () -> {}));
     }
 
     /** Anybody may load a page, so idle connections are shared out by address alone. */

@@ -1,0 +1,57 @@
+package io.countersign.deploy.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.protocol.evidence.internal.NameRule;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The file beside an approvers' node's {@code node.conf} that lets it validate ACME challenges. Its
+ * types are internal, so it carries no compatibility promise as a Java type.
+ *
+ * @param networks the only ones that it connects to for http-01
+ */
+public record ValidatorFile(List<NameRule> networks, Optional<Endpoint> resolver, int httpPort) {
+  public static final String NAME = "validator.conf";
+  private static final int VERSION = 1;
+
+  /**
+   * Reads the file.
+   *
+   * @throws ConfigException listing all its problems
+   */
+  public static ValidatorFile read(Path file) {
+    String heading = "The settings in " + file + " cannot be used";
+    Problems problems = new Problems();
+    Config config =
+        problems.readable("file of the validator", file)
+            ? Hocon.parse(file, problems::add)
+            : ConfigFactory.empty();
+    problems.throwIfAny(heading);
+    Fields fields = new Fields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
+    if (fields.number("version") != VERSION) {
+      problems.add("this program reads only version " + VERSION);
+    }
+    List<NameRule> networks = new ArrayList<>();
+    for (String text : fields.texts("networks")) {
+      try {
+        networks.add(NameRule.parse("ip:" + text));
+      } catch (IllegalArgumentException e) {
+        problems.add("networks: " + e.getMessage());
+      }
+    }
+    Optional<String> resolver =
+        fields.has("resolver") ? Optional.of(fields.address("resolver")) : Optional.empty();
+    int port = fields.has("http-port") ? fields.number("http-port") : 80;
+    if (port < 1 || port > 65535) {
+      problems.add("http-port must be 1 to 65535");
+    }
+    fields.close();
+    problems.throwIfAny(heading);
+    return new ValidatorFile(List.copyOf(networks), resolver.map(Endpoint::parse), port);
+  }
+}

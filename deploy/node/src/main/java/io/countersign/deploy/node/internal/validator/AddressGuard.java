@@ -1,0 +1,81 @@
+package io.countersign.deploy.node.internal.validator;
+
+import io.countersign.protocol.evidence.internal.NameRule;
+import io.countersign.protocol.internal.policy.NameLimits;
+import java.net.InetAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Decides where a validator may connect. Whoever orders a certificate controls a name's addresses
+ * and redirects. Methods are pure.
+ */
+record AddressGuard(NameLimits names, List<NameRule> networks, int httpPort) {
+  private static final int HTTPS_PORT = 443;
+
+  /**
+   * Unspecified, link-local, multicast and reserved addresses, those of cloud metadata services,
+   * and those that embed an IPv4 address.
+   */
+  private static final List<NameRule> NEVER =
+      ranges(
+          "0.0.0.0/8",
+          "169.254.0.0/16",
+          "224.0.0.0/3",
+          "100.100.100.200",
+          "168.63.129.16",
+          "192.0.0.0/24",
+          "::/96",
+          "64:ff9b::/32",
+          "2001::/32",
+          "2002::/16",
+          "fd00:ec2::/32",
+          "fd20:ce::254",
+          "fe80::/10",
+          "ff00::/8");
+
+  private static final List<NameRule> LOOPBACK = ranges("127.0.0.0/8", "::1");
+
+  static List<NameRule> ranges(String... texts) {
+    return Stream.of(texts).map(text -> NameRule.parse("ip:" + text)).toList();
+  }
+
+  /** Returns true for an address in a configured network. Loopback must be listed by itself. */
+  boolean allows(InetAddress address) {
+    NameRule one;
+    try {
+      one = NameRule.Range.of(address.getAddress(), 8 * address.getAddress().length);
+    } catch (IllegalArgumentException mapped) {
+      return false;
+    }
+    return covers(LOOPBACK, one)
+        ? networks.stream().anyMatch(network -> network.covers(one) && covers(LOOPBACK, network))
+        : covers(networks, one) && !covers(NEVER, one);
+  }
+
+  /** Returns true for a URL at a permitted name and a usual port. */
+  boolean allows(URI url) {
+    return url.getHost() != null
+        && url.getRawUserInfo() == null
+        && names.hostProblem(url.getHost()).isEmpty()
+        && (isTls(url)
+            ? port(url) == HTTPS_PORT
+            : "http".equalsIgnoreCase(url.getScheme()) && port(url) == httpPort);
+  }
+
+  int port(URI url) {
+    if (url.getPort() >= 0) {
+      return url.getPort();
+    }
+    return isTls(url) ? HTTPS_PORT : httpPort;
+  }
+
+  static boolean isTls(URI url) {
+    return "https".equalsIgnoreCase(url.getScheme());
+  }
+
+  private static boolean covers(List<NameRule> rules, NameRule other) {
+    return rules.stream().anyMatch(rule -> rule.covers(other));
+  }
+}

@@ -1,0 +1,80 @@
+package io.countersign.deploy.node.internal.validator;
+
+import io.countersign.client.internal.Deadline;
+import io.countersign.client.internal.acme.AcmeException;
+import io.countersign.client.internal.acme.AcmeMessage;
+import io.countersign.client.internal.acme.AcmeOrder;
+import io.countersign.client.internal.acme.ValidatorQuestion;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.ValidatorFile;
+import io.countersign.protocol.internal.policy.NameLimits;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Looks at challenges from this site, with the settings that its file has at the time. */
+public final class ChallengeCheck implements SiteValidator.Site {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final Path file;
+
+  /**
+   * @param folder the node's directory
+   */
+  public ChallengeCheck(Path folder) {
+    this.file = folder.resolve(ValidatorFile.NAME);
+  }
+
+  @Override
+  public void requireReady() {
+    ValidatorFile unused = settings();
+  }
+
+  private ValidatorFile settings() {
+    if (Files.notExists(file)) {
+      throw AcmeException.unavailable("it has no " + ValidatorFile.NAME + " beside its node.conf");
+    }
+    try {
+      return ValidatorFile.read(file);
+    } catch (ConfigException e) {
+      throw AcmeException.unavailable(
+          "its " + ValidatorFile.NAME + " is wrong: run 'countersign doctor' on its machine");
+    }
+  }
+
+  @Override
+  public void require(NameLimits names, ValidatorQuestion.Challenge challenge) {
+    ValidatorFile settings = settings();
+    Deadline end = Deadline.after(TIMEOUT);
+    DnsLookup dns = new DnsLookup(settings.resolver(), end);
+    String host = AcmeOrder.host(challenge.name());
+    String expected = challenge.order().keyAuthorization(challenge.name());
+    if (challenge.type().equals(AcmeOrder.DNS)) {
+      String name = "_acme-challenge." + host;
+      if (!dns.texts(name)
+          .contains(
+              AcmeMessage.base64(
+                  Octets.of(expected.getBytes(StandardCharsets.US_ASCII))
+                      .sha256()
+                      .toByteArray()))) {
+        throw AcmeException.of("incorrectResponse", name + " has no TXT record for this challenge");
+      }
+      return;
+    }
+    URI url =
+        URI.create(
+            "http://%s%s/.well-known/acme-challenge/%s"
+                .formatted(
+                    host,
+                    settings.httpPort() == 80 ? "" : ":" + settings.httpPort(),
+                    challenge.order().token(challenge.name())));
+    AddressGuard guard = new AddressGuard(names, settings.networks(), settings.httpPort());
+    if (!new HttpFetch(guard, dns, end).body(url).stripTrailing().equals(expected)) {
+      throw AcmeException.of(
+          "incorrectResponse", url + " does not answer with the key authorization");
+    }
+  }
+}
