@@ -65,7 +65,7 @@ test('awkward strings stay text on the read-only pages', async () => {
   const names = AWKWARD.filter((text) => text.includes('<')).slice(0, 50);
   const [{ id }] = names.map((name) => ring.ask(name, 'text'));
   for (const [path, places, strings = AWKWARD] of [
-    ['ring', ['.notice', '.entries', 'td .small', 'td strong']], ['expiries', ['td strong']],
+    ['ring', ['.notice', '.entries', 'td .small', 'td strong']], ['expiries', ['td strong']], ['authorities', ['td strong', 'td .small']],
     [`timeline/${id}`, ['.timeline strong', '.timeline div.muted']], ['requests', ['td a'], names],
   ]) {
     await visit(path);
@@ -203,7 +203,7 @@ for (const [colorScheme, width] of [['light', 1280], ['dark', 360]]) {
       ring.ask('token', 'text', { form: 'digest', size: -1 }), Object.assign(ring.ask('altered', 'text'), { content: Buffer.from('other') }),
       ring.ask('notes.txt', 'text\u202e'),
     ];
-    const paths = ['inbox', 'ring', 'requests', `timeline/${sheets[0].id}`, 'activity', 'expiries', 'delegations', 'history', 'evidence'];
+    const paths = ['inbox', 'ring', 'requests', `timeline/${sheets[0].id}`, 'activity', 'authorities', 'expiries', 'delegations', 'history', 'evidence'];
     for (const path of [...paths, ...sheets.map(({ id }) => `request/${id}`)]) {
       await visit(path);
       assert.deepEqual(await axe(page), [], path);

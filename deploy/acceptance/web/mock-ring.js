@@ -193,7 +193,9 @@ export class MockRing {
       return { since: points[0].time, points };
     }
     if (area === 'expiries') {
-      return { time: now(), expiries: ['ada', 'ben', ...texts].map((name, at) => ({ kind: 'card', name, notAfter: now() + 9e5 + at * 5e6 })) };
+      const authorities = ['acme', ...texts].map((key) =>
+        ({ key, notAfter: now() + 9e7, crlFrom: now(), crlUntil: now() + 6e5, limits: { acme: 'server', permit: key }, threshold: 2, validators: [key] }));
+      return { time: now(), authorities, expiries: ['ada', 'ben', ...texts].map((name, at) => ({ kind: 'card', name, notAfter: now() + 9e5 + at * 5e6 })) };
     }
     if (area && !id) return { requests: this.views.slice(0, 50), total: this.requests.size, next: '' };
     if (area) {

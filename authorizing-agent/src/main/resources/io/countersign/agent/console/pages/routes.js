@@ -1,5 +1,6 @@
 // The pages of a signed-in person, in the order of the navigation.
 import { activityPage, expiriesPage } from './activity.js';
+import { authoritiesPage } from './authorities.js';
 import { delegationsPage } from './delegations.js';
 import { evidencePage } from './evidence.js';
 import { historyPage } from './history.js';
@@ -23,6 +24,7 @@ export const routes = [
   { path: 'requests', title: 'Requests', icon: 'list', render: requestsPage },
   { path: 'timeline', title: 'Timeline', parent: 'requests', render: timelinePage },
   { path: 'activity', title: 'Activity', icon: 'chart', render: activityPage },
+  { path: 'authorities', title: 'Authorities', icon: 'shield', render: authoritiesPage },
   { path: 'expiries', title: 'Expiries', icon: 'clock', render: expiriesPage },
   { path: 'history', title: 'History', icon: 'history', render: historyPage },
   { path: 'evidence', title: 'Evidence', icon: 'shield', render: evidencePage },
