@@ -403,6 +403,11 @@
                       <dst>/lib/systemd/system/countersign@.service</dst>
                     </data>
                     <data>
+                      <type>file</type>
+                      <src>${project.basedir}/src/dist/systemd/countersign-serve@.service</src>
+                      <dst>/lib/systemd/system/countersign-serve@.service</dst>
+                    </data>
+                    <data>
                       <type>files</type>
                       <paths>
                         <path>${project.basedir}/src/dist/doc/copyright</path>

@@ -50,7 +50,7 @@ dpkg-deb -e "$root/deploy/target/countersign.deb" "$work/control"
 mkdir "$work/systemd"
 sed -e "s#/run/systemd/system#$work/systemd#" -e "s#/usr/lib/#$work/deb/usr/lib/#" \
   -e "s#deb-systemd-invoke \(.*\) >/dev/null#echo \1#" "$work/control/prerm" >"$work/prerm"
-[ "$(sh "$work/prerm" remove)" = 'stop countersign@*.service' ] || fail "removal leaves the units running"
+[ "$(sh "$work/prerm" remove)" = 'stop countersign@*.service countersign-serve@*.service' ] || fail "removal leaves the units running"
 [ -z "$(sh "$work/prerm" upgrade)" ] || fail "an upgrade stops the units"
 say "every library has its notice and its hash, all links lead somewhere, removal stops the units"
 

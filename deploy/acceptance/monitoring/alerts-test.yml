@@ -540,3 +540,29 @@ tests:
         eval_time: 50m
         exp_samples:
           - {labels: '{cluster="a", instance="s:1", outcome="unavailable"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - series: countersign_publisher_crl_this_update_seconds{key="acme"}
+        values: 0+0x100
+      - series: countersign_publisher_crl_next_update_seconds{key="acme"}
+        values: 3100+0x100
+    alert_rule_test:
+      - {eval_time: 29m, alertname: CountersignPublishedCrlStale, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignPublishedCrlStale", alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{key="acme"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - series: countersign_acme_healthy{key="acme"}
+        values: 1+0x29 0+0x70
+    alert_rule_test:
+      - {eval_time: 29m, alertname: CountersignCaServerFailing, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignCaServerFailing", alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{key="acme"}', value: 1}

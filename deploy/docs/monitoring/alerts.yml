@@ -205,6 +205,27 @@ groups:
           description: 'Run "countersign ca crl", and publish the result.'
           manual: sign/ca.md#revoking
 
+      - alert: CountersignPublishedCrlStale
+        # It is replaced at half of its lifetime.
+        expr: |
+          countersign_publisher_crl_next_update_seconds - time()
+            < (countersign_publisher_crl_next_update_seconds - countersign_publisher_crl_this_update_seconds) * 0.4
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The published CRL of key {{ $labels.key }} was not replaced in time.'
+          description: 'The output of "countersign serve ca" says why.'
+          manual: sign/acme.md#monitoring
+
+      - alert: CountersignCaServerFailing
+        expr: countersign_acme_healthy == 0 or countersign_publisher_healthy == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} cannot issue or publish for key {{ $labels.key }}.'
+          description: 'Read its output, and run "countersign doctor".'
+          manual: sign/acme.md#monitoring
+
       - alert: CountersignCaDatabaseDown
         expr: countersign_ca_database_up == 0
         for: 5m

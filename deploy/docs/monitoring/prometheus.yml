@@ -29,3 +29,14 @@ scrape_configs:
     static_configs:
       - targets: ['service.example:8443']
         labels: {cluster: local}
+
+  # Delete these jobs if you run neither 'serve acme' nor 'serve ca'.
+  - job_name: countersign-acme
+    scheme: https
+    static_configs:
+      - targets: ['acme.example:443']
+        labels: {cluster: local}
+  - job_name: countersign-publisher
+    static_configs:
+      - targets: ['pki.example:80']
+        labels: {cluster: local}

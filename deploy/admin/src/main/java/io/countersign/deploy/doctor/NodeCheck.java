@@ -7,6 +7,7 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.ValidatorFile;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.local.NodeProcess;
@@ -23,6 +24,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Instant;
@@ -60,6 +63,7 @@ final class NodeCheck {
   private void look() {
     Optional<NodeConfig> config = configuration();
     config.ifPresent(this::keys);
+    validator();
     boolean runs = process();
     if (config.isPresent() && !runs) {
       parts.add(address(moved.orElse(config.get())));
@@ -74,6 +78,23 @@ final class NodeCheck {
     } catch (ConfigException e) {
       problems("configuration", e);
       return Optional.empty();
+    }
+  }
+
+  private void validator() {
+    Path file = folder.path().resolve(ValidatorFile.NAME);
+    try {
+      if (Files.exists(file)) {
+        parts.add(
+            Diagnosis.good(
+                ValidatorFile.NAME,
+                ValidatorFile.read(file)
+                    .resolver()
+                    .map(at -> "asks the resolver " + at)
+                    .orElse("names no resolver, so only names under localhost pass")));
+      }
+    } catch (ConfigException e) {
+      problems(ValidatorFile.NAME, e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.doctor;
 
+import io.countersign.admin.internal.publish.Publication;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
@@ -72,6 +73,12 @@ final class ServiceCheck {
       parts.addAll(custody(api, status, keys.ring()));
       parts.addAll(servers(status, keys.ring()));
       parts.addAll(CaCheck.of(api, keys.ring()));
+      Publication.of(api, keys.ring(), /* fetch= */ true, clock.instant())
+          .forEach(
+              one ->
+                  parts.add(
+                      Diagnosis.of(
+                          one.subject(), one.works() ? Verdict.GOOD : Verdict.AWAY, one.text())));
       parts.addAll(IssuerCheck.of(keys.ring()));
       Instant soon = clock.instant().plus(SOON);
       for (TokenView token : api.tokens()) {

@@ -27,8 +27,8 @@ record Version4(Ring ring, Configuration next, RecordReaders readers, Listener l
     if (next.keyRecords().stream().anyMatch(key -> key.v() > 2)) {
       return Optional.of("it has an Ed25519 key, or one of purpose ssh");
     }
-    if (LimitTerms.namesPrincipals(next.policy())) {
-      return Optional.of("it has a rule for user principal names");
+    if (LimitTerms.needVersion4(next.policy())) {
+      return Optional.of("it has a upn: or url: rule");
     }
     if (!OwnerConsent.needed(ring, next).isEmpty()) {
       return readers.hasDeviceBelow(present, Versions.PROOFS)

@@ -11,15 +11,21 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
-/** One file for each row, replaced atomically. All rows are also kept in memory. */
+/**
+ * One file for each row, replaced atomically. Either all rows are also kept in memory, or files
+ * have the names of their rows and are read on demand.
+ */
 final class FileStorage implements Storage {
   private static final int FORMAT = 1;
   private static final String SUFFIX = ".row";
@@ -27,10 +33,12 @@ final class FileStorage implements Storage {
   record RowFile(int v, String name, long version, Octets value) {}
 
   private final Path folder;
+  private final boolean cached;
   private final FileChannel lock;
   private final NavigableMap<String, Row> rows = new ConcurrentSkipListMap<>();
 
-  FileStorage(Path folder) {
+  FileStorage(Path folder, boolean cached) {
+    this.cached = cached;
     this.folder = folder;
     try {
       Files.createDirectories(folder, FileAccess.privateDirectory(folder));
@@ -55,6 +63,9 @@ final class FileStorage implements Storage {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
       if (lock.tryLock() == null) {
         throw inUse();
+      }
+      if (!cached) {
+        return;
       }
       for (Path file : files) {
         Row row = read(file);
@@ -90,11 +101,35 @@ final class FileStorage implements Storage {
 
   @Override
   public Optional<Row> get(String name) {
-    return Optional.ofNullable(rows.get(name));
+    return cached ? Optional.ofNullable(rows.get(name)) : stored(fileOf(name));
+  }
+
+  private Optional<Row> stored(Path file) {
+    try {
+      return Optional.of(read(file));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw failure(e);
+    }
   }
 
   @Override
   public List<Row> list(String prefix) {
+    if (!cached) {
+      try (Stream<Path> files = Files.list(folder)) {
+        return files
+            .filter(
+                file ->
+                    file.getFileName().toString().startsWith(prefix)
+                        && file.toString().endsWith(SUFFIX))
+            .flatMap(file -> stored(file).stream())
+            .sorted(Comparator.comparing(Row::name))
+            .toList();
+      } catch (IOException e) {
+        throw failure(e);
+      }
+    }
     return rows.tailMap(prefix).values().stream()
         .takeWhile(row -> row.name().startsWith(prefix))
         .toList();
@@ -113,7 +148,9 @@ final class FileStorage implements Storage {
     } catch (IOException e) {
       throw failure(e);
     }
-    rows.put(name, row);
+    if (cached) {
+      rows.put(name, row);
+    }
     return true;
   }
 
@@ -140,6 +177,12 @@ final class FileStorage implements Storage {
   }
 
   private Path fileOf(String name) {
+    if (!cached) {
+      if (!name.matches("[a-z0-9-]{1,200}")) {
+        throw new IllegalArgumentException("a row's name is not fit for a file");
+      }
+      return folder.resolve(name + SUFFIX);
+    }
     return folder.resolve(Octets.of(name.getBytes(StandardCharsets.UTF_8)).sha256().hex() + SUFFIX);
   }
 

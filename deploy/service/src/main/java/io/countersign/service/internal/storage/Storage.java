@@ -19,7 +19,15 @@ public interface Storage extends AutoCloseable {
 
   /** Opens or creates a folder of rows, which one process may use at a time. */
   static Storage files(Path folder) {
-    return new FileStorage(folder);
+    return new FileStorage(folder, /* cached= */ true);
+  }
+
+  /**
+   * As {@link #files}, for more rows than memory should hold. Names have only lower-case letters,
+   * digits and dashes.
+   */
+  static Storage manyFiles(Path folder) {
+    return new FileStorage(folder, /* cached= */ false);
   }
 
   /** Returns a domain's rows in a PostgreSQL database. Connects at the first use. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The move of an embedded store to PostgreSQL. It needs no key, overwrites and deletes nothing, and
@@ -26,6 +27,12 @@ public final class StoreMove {
    * @throws StorageException if the target is no database, or has other rows of the domain
    */
   public static void run(Path folder, Storage target, Consumer<LogEntry> log) {
+    run(folder, Storage::files, target, log);
+  }
+
+  /** Does the same for a folder that is opened in another way. */
+  public static void run(
+      Path folder, Function<Path, Storage> open, Storage target, Consumer<LogEntry> log) {
     if (!(target instanceof PostgresStorage database)) {
       throw new StorageException(
           "service.keys.move-store needs a database: set service.database in node.conf", null);
@@ -33,7 +40,7 @@ public final class StoreMove {
     if (Files.notExists(folder)) {
       return;
     }
-    try (Storage files = Storage.files(folder)) {
+    try (Storage files = open.apply(folder)) {
       List<Storage.Row> rows = files.list("");
       if (rows.isEmpty()) {
         return;

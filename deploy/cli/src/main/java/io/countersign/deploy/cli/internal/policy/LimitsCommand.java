@@ -48,7 +48,7 @@ public final class LimitsCommand implements Callable<Integer> {
       description =
           "The only names that certificates may have: dns:DOMAIN, email:DOMAIN, email:ADDRESS,"
               + " upn:DOMAIN, upn:NAME, uri:DOMAIN, ip:RANGE, subject:ATTRIBUTES or ssh-user:NAME. Repeat it; it"
-              + " replaces the list.")
+              + " replaces the list. With url:URL, certificates name that address of 'serve ca'.")
   private List<String> permit = new ArrayList<>();
 
   @Option(
@@ -104,6 +104,13 @@ public final class LimitsCommand implements Callable<Integer> {
   private Optional<String> tolerance = Optional.empty();
 
   @Option(
+      names = "--acme",
+      paramLabel = "PROFILE",
+      description =
+          "Make it an ACME key, for the profile server or server-client: machines then approve only certificates whose names they have validated. See docs/sign/acme.md.")
+  private Optional<String> acme = Optional.empty();
+
+  @Option(
       names = "--clear",
       paramLabel = "LIMIT",
       split = ",",
@@ -130,13 +137,22 @@ public final class LimitsCommand implements Callable<Integer> {
     }
     Map<Bound, String> typed = new EnumMap<>(Bound.class);
     Map.of(
-            Bound.MAX_LIFETIME, lifetime,
-            Bound.MAX_BACKDATING, backdating,
-            Bound.MAX_PATH_LENGTH, noCa ? Optional.of(Bound.NO_CA_TEXT) : pathLength,
-            Bound.MIN_KEY_BITS, keyBits,
-            Bound.MAX_CRL_VALIDITY, crl,
-            Bound.MAX_OCSP_VALIDITY, ocsp,
-            Bound.TIME_TOLERANCE, tolerance)
+            Bound.MAX_LIFETIME,
+            lifetime,
+            Bound.MAX_BACKDATING,
+            backdating,
+            Bound.MAX_PATH_LENGTH,
+            noCa ? Optional.of(Bound.NO_CA_TEXT) : pathLength,
+            Bound.MIN_KEY_BITS,
+            keyBits,
+            Bound.MAX_CRL_VALIDITY,
+            crl,
+            Bound.MAX_OCSP_VALIDITY,
+            ocsp,
+            Bound.TIME_TOLERANCE,
+            tolerance,
+            Bound.ACME,
+            acme)
         .forEach((bound, text) -> text.ifPresent(value -> typed.put(bound, value)));
     return typed;
   }

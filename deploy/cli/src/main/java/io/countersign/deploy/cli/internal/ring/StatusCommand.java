@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.admin.internal.backup.Copies;
+import io.countersign.admin.internal.publish.Publication;
 import io.countersign.admin.internal.ring.NodeHost;
 import io.countersign.admin.internal.ring.RingStatus;
 import io.countersign.admin.internal.session.DelegationText;
@@ -17,6 +18,7 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.evidence.Software;
+import java.time.Clock;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,6 +57,10 @@ public final class StatusCommand implements PlainCommand {
         }
       }
       Consumer<String> out = options.json() ? Console::say : Console::print;
+      Publication.of(session.api(), found.ring(), /* fetch= */ false, Clock.systemUTC().instant())
+          .forEach(
+              one ->
+                  out.accept((one.works() ? "" : "warning: ") + one.subject() + ": " + one.text()));
       found.missingRecords().ifPresent(out);
       InterimWarning.of(session.ring()).ifPresent(out);
       SharedProcess.notice(folder).ifPresent(out);

@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.acme.TrialCa;
+import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.member.LocalService;
 import io.countersign.admin.internal.ring.OtherMachines;
@@ -94,6 +96,11 @@ public final class UpCommand implements Callable<Integer> {
   private boolean service;
 
   @Option(
+      names = "--acme",
+      description = "Add a trial root CA and an issuing key for 'serve acme', unless they exist.")
+  private boolean acme;
+
+  @Option(
       names = "--one-process",
       description =
           "Run all nodes in one process, which starts faster and needs less memory. Only for trial rings: that process holds every share.")
@@ -146,6 +153,9 @@ public final class UpCommand implements Callable<Integer> {
       }
       next.forEach(Console::say);
       int exit = provideService(created);
+      if (acme && exit == ExitCode.DONE.code()) {
+        exit = provideCa(created);
+      }
       if (options.json()) {
         Console.json(status);
       }
@@ -184,6 +194,21 @@ public final class UpCommand implements Callable<Integer> {
       local.introduction(options.ring().equals(RingOptions.DEFAULT_RING)).forEach(Console::say);
     }
     return exit;
+  }
+
+  private int provideCa(boolean created) throws IOException, InterruptedException {
+    RingOptions step =
+        RingOptions.of(options.home(), options.ring(), created || options.isNonInteractive());
+    TrialCa ca =
+        new TrialCa(
+            new RingHome(
+                step.home(), step.ring(), new Confirmation().listener(step.isNonInteractive())),
+            wait);
+    ChangeResult result = ca.create();
+    if (result.isDone()) {
+      ca.introduction().forEach(Console::say);
+    }
+    return step.report(result);
   }
 
   /** Returns a notice that lists the given options that apply only to a new ring. */

@@ -8,6 +8,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.serve.Serving;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.protocol.evidence.RecordKeys;
@@ -24,9 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,8 +41,7 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class ServeCommand implements Callable<Integer> {
-  private static final Pattern ADDRESS = Pattern.compile("(?:(.+):)?([0-9]{1,5})");
-  private static final int MAX_PORT = 65535;
+
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
   /** The time that a request gets for its transfer, besides the wait for the signature. */
@@ -97,7 +94,7 @@ final class ServeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    InetSocketAddress address = address();
+    InetSocketAddress address = Serving.address(listen);
     if (wait.toSeconds() < 1 || wait.compareTo(LONGEST_WAIT) > 0) {
       throw new CommandFailure(ExitCode.LOCAL, "--wait must be 1 second to 1 minute");
     }
@@ -112,27 +109,14 @@ final class ServeCommand implements Callable<Integer> {
           new TimeStampAuthority(stamper, chain, policy, Clock.systemUTC(), Console::say);
       warn(session.ring(), keySet);
       TimeStampServer server = start(authority, address);
-      CountDownLatch stopped = new CountDownLatch(1);
-      Runnable stop =
-          () -> {
-            server.close();
-            stopped.countDown();
-          };
-      Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop-time-stamps"));
-      announce(address, server.address().getPort(), LimitRule.timeTolerance(session.ring(), key));
-      stopped.await();
+      return Serving.untilStopped(
+          server::close,
+          () ->
+              announce(
+                  address,
+                  server.address().getPort(),
+                  LimitRule.timeTolerance(session.ring(), key)));
     }
-    return ExitCode.DONE.code();
-  }
-
-  private InetSocketAddress address() {
-    Matcher parts = ADDRESS.matcher(listen.strip());
-    if (!parts.matches() || Integer.parseInt(parts.group(2)) > MAX_PORT) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "--listen must be HOST:PORT or PORT, got '" + listen + "'");
-    }
-    String host = parts.group(1) == null ? "127.0.0.1" : parts.group(1);
-    return new InetSocketAddress(host, Integer.parseInt(parts.group(2)));
   }
 
   private TimeStampServer start(TimeStampAuthority authority, InetSocketAddress address) {

@@ -1,0 +1,28 @@
+package io.countersign.admin.internal.acme;
+
+import io.countersign.client.ca.RevocationReason;
+import io.countersign.client.internal.acme.AcmeOrder;
+import io.countersign.client.internal.acme.ValidatorQuestion;
+import io.countersign.client.internal.acme.ValidatorReports;
+import io.countersign.protocol.evidence.internal.AcmeTerms;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/** What the server needs of its ring. Methods throw {@link AcmeException} if it cannot be had. */
+interface Issuing {
+  AcmeTerms terms();
+
+  /** Returns the key's certificate, then those of its issuers. */
+  List<X509Certificate> chain();
+
+  ValidatorReports ask(ValidatorQuestion question) throws InterruptedException;
+
+  /** Returns the certificate in DER. It may be asked again for the same content. */
+  Octets sign(AcmeOrder order, Octets toBeSigned) throws IOException, InterruptedException;
+
+  /** Signs a CRL with the certificate, and returns false if the newest has it already. */
+  boolean revoke(X509Certificate certificate, RevocationReason reason)
+      throws IOException, InterruptedException;
+}

@@ -1,0 +1,305 @@
+package io.countersign.admin.internal.acme;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.admin.internal.publish.CaPublisher;
+import io.countersign.admin.internal.publish.ServerMetrics;
+import io.countersign.client.ClientException;
+import io.countersign.client.internal.acme.AcmeException;
+import io.countersign.client.internal.acme.AcmeMessage;
+import io.countersign.client.internal.acme.AcmeOrder;
+import io.countersign.client.internal.acme.ValidatorQuestion;
+import io.countersign.client.internal.acme.ValidatorReports;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.internal.AcmeTerms;
+import io.countersign.protocol.internal.policy.LimitRule;
+import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.storage.Storage;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.bouncycastle.util.Strings;
+
+/**
+ * Takes orders from their creation to a certificate (RFC 8555, sections 7.4 and 7.5). Thread-safe.
+ */
+final class Orders {
+  /** The first two digits of an order's id split the orders into this many parts. */
+  private static final int PARTS = 64;
+
+  private static final int AT_ONCE_PER_ACCOUNT = 16;
+  private static final Duration KEPT = Duration.ofDays(1);
+
+  /** A validation, or with the index -1 a signing, that is under way. */
+  private record Work(String account, String order, int index) {}
+
+  private final Rows<Order> rows;
+  private final Accounts accounts;
+  private final Issuing ring;
+  private final ServerMetrics metrics;
+  private final Clock clock;
+  private final Set<Work> running = new HashSet<>();
+
+  Orders(Storage storage, Accounts accounts, Issuing ring, ServerMetrics metrics, Clock clock) {
+    this.rows = new Rows<>(storage, "order-", Order.class);
+    this.accounts = accounts;
+    this.ring = ring;
+    this.metrics = metrics;
+    this.clock = clock;
+  }
+
+  Optional<Order> find(String id) {
+    return rows.find(id);
+  }
+
+  Order of(Account account, String id) {
+    Order order = find(id).orElseThrow(() -> AcmeException.notFound("order"));
+    if (!order.account().equals(account.id())) {
+      throw AcmeException.unauthorized("the order belongs to another account");
+    }
+    return order;
+  }
+
+  Stream<Order> recent(Account account) {
+    return account.orders().keySet().stream().sorted().flatMap(id -> find(id).stream());
+  }
+
+  Order create(Account account, JsonNode payload) {
+    AcmeTerms terms = ring.terms();
+    Instant now = clock.instant();
+    AcmeOrder fixed =
+        new AcmeOrder(
+            terms.key().serial(),
+            account.key().thumbprint(),
+            names(payload.path("identifiers")),
+            now.getEpochSecond(),
+            notAfter(terms, payload, now).getEpochSecond(),
+            Bindings.random(16));
+    fixed.require(terms, now);
+    accounts.add(account, fixed);
+    Order order =
+        new Order(
+            Rows.VERSION,
+            account.id(),
+            fixed,
+            Collections.nCopies(fixed.names().size(), Order.Authorization.of(Order.PENDING)),
+            Octets.EMPTY,
+            Octets.EMPTY);
+    rows.create(order.id(), order);
+    metrics.count("ordered");
+    return order;
+  }
+
+  private static List<String> names(JsonNode identifiers) {
+    if (!identifiers.isArray()) {
+      throw AcmeException.malformed("the member identifiers must be a list");
+    }
+    Set<String> names = new LinkedHashSet<>();
+    for (JsonNode one : identifiers) {
+      if (!AcmeMessage.text(one, "type").equals("dns")) {
+        throw AcmeException.of(
+            "unsupportedIdentifier", "only identifiers of type dns are certified");
+      }
+      names.add(Strings.toLowerCase(AcmeMessage.text(one, "value")));
+    }
+    return List.copyOf(names);
+  }
+
+  /** Returns the end of the CA's chain, and throws if that leaves no time for an order. */
+  Instant chainEnd(Instant now) {
+    Instant chainEnd =
+        ring.chain().stream()
+            .map(one -> one.getNotAfter().toInstant())
+            .min(Comparator.naturalOrder())
+            .orElse(now);
+    Instant earliest = now.plus(AcmeTerms.ORDER_LIFE);
+    if (chainEnd.isBefore(earliest)) {
+      throw AcmeException.unavailable(
+          "the CA's chain ends at " + chainEnd + ": its operators must renew it");
+    }
+    return chainEnd;
+  }
+
+  private Instant notAfter(AcmeTerms terms, JsonNode payload, Instant now) {
+    Instant earliest = now.plus(AcmeTerms.ORDER_LIFE);
+    Instant latest =
+        Collections.min(
+            List.of(
+                chainEnd(now),
+                now.minus(AcmeOrder.BACKDATING).plus(terms.lifetime()).minusSeconds(1)));
+    try {
+      Instant wanted =
+          payload.hasNonNull("notAfter")
+              ? OffsetDateTime.parse(AcmeMessage.text(payload, "notAfter")).toInstant()
+              : latest;
+      if (payload.hasNonNull("notBefore") || wanted.isBefore(earliest) || wanted.isAfter(latest)) {
+        throw AcmeException.malformed(
+            "leave notBefore out, and keep notAfter between %s and %s".formatted(earliest, latest));
+      }
+      return wanted;
+    } catch (DateTimeParseException e) {
+      throw AcmeException.malformed("notAfter must be a time in the form of RFC 3339");
+    }
+  }
+
+  /** Has the validators look at a challenge. If too few of them can, nothing changes. */
+  Order validate(Account account, Order order, int index, String type) throws InterruptedException {
+    Work work = new Work(account.id(), order.id(), index);
+    if (!isPending(order, index) || !order.isOpen(account, clock.instant()) || !begin(work)) {
+      return order;
+    }
+    try {
+      ValidatorReports reports =
+          ring.ask(
+              new ValidatorQuestion.Challenge(
+                  order.fixed(), order.fixed().names().get(index), type));
+      Optional<AcmeException> problem = reports.problem(ring.terms());
+      if (problem.isPresent() && problem.get().status() >= 500) {
+        throw problem.get();
+      }
+      Order.Authorization result =
+          new Order.Authorization(
+              problem.isEmpty() ? Order.VALID : Order.INVALID,
+              type,
+              clock.instant().getEpochSecond(),
+              reports.agreeing(),
+              problem.map(AcmeException::type).orElse(""),
+              problem.map(AcmeException::detail).orElse(""));
+      metrics.count("challenge-" + result.status());
+      return rows.change(order.id(), old -> isPending(old, index) ? old.with(index, result) : old);
+    } finally {
+      end(work);
+    }
+  }
+
+  private static boolean isPending(Order order, int index) {
+    return order.authorizations().get(index).status().equals(Order.PENDING);
+  }
+
+  Order deactivate(Order order, int index) {
+    return rows.change(
+        order.id(),
+        old ->
+            old.authorizations().get(index).status().equals(Order.INVALID)
+                ? old
+                : old.with(index, Order.Authorization.of(Order.DEACTIVATED)));
+  }
+
+  /** Checks the CSR, stores the client's message, and makes a first attempt to sign. */
+  Order finish(Account account, Order order, AcmeMessage message)
+      throws IOException, InterruptedException {
+    requireReady(account, order);
+    AcmeTerms terms = ring.terms();
+    Octets content = question(account, order.finalized(message.encoded())).toBeSigned(terms);
+    try {
+      LimitRule.requireTimeless(terms.ring(), terms.key(), "x509", content);
+    } catch (EvidenceException e) {
+      throw AcmeException.of("badCSR", Causes.of(e));
+    }
+    return sign(
+        account,
+        rows.change(order.id(), old -> requireReady(account, old).finalized(message.encoded())),
+        content);
+  }
+
+  private Order requireReady(Account account, Order order) {
+    String status = order.status(account, clock.instant());
+    if (!status.equals(Order.READY)) {
+      throw new AcmeException(403, "orderNotReady", "the order is " + status);
+    }
+    return order;
+  }
+
+  /** Makes another attempt for an order that is processing, as after a restart. */
+  Order resume(Account account, Order order) throws IOException, InterruptedException {
+    return order.status(account, clock.instant()).equals(Order.PROCESSING)
+        ? sign(account, order, question(account, order).toBeSigned(ring.terms()))
+        : order;
+  }
+
+  private Order sign(Account account, Order order, Octets content)
+      throws IOException, InterruptedException {
+    Work work = new Work(account.id(), order.id(), -1);
+    if (!begin(work)) {
+      return order;
+    }
+    try {
+      Optional<AcmeException> problem = ring.ask(question(account, order)).problem(ring.terms());
+      if (problem.isPresent()) {
+        throw problem.get();
+      }
+      Octets certificate = ring.sign(order.fixed(), content);
+      metrics.count("issued");
+      return rows.change(order.id(), old -> old.issued(certificate));
+    } catch (AcmeException | ClientException e) {
+      metrics.failed("signing a certificate", e);
+      // The validators' statements no longer count, as when their sites or the terms have changed.
+      return e instanceof AcmeException refused && refused.status() < 500
+          ? rows.change(
+              order.id(),
+              old ->
+                  old.with(
+                      0,
+                      new Order.Authorization(
+                          Order.INVALID,
+                          old.authorizations().get(0).challenge(),
+                          0,
+                          Map.of(),
+                          refused.type(),
+                          refused.detail())))
+          : order;
+    } finally {
+      end(work);
+    }
+  }
+
+  private ValidatorQuestion.Finalize question(Account account, Order order) {
+    return new ValidatorQuestion.Finalize(
+        order.fixed(),
+        account.jwk(),
+        order.finalization(),
+        CaPublisher.der(ring.chain().get(0)),
+        order.authorizations().stream().map(Order.Authorization::statements).toList());
+  }
+
+  /**
+   * Returns false if the work is under way, or is a signing that the client's next poll can begin.
+   */
+  private synchronized boolean begin(Work work) {
+    boolean busy =
+        running.stream().filter(one -> one.account().equals(work.account())).count()
+            >= AT_ONCE_PER_ACCOUNT;
+    if (busy && work.index() >= 0) {
+      throw AcmeException.rateLimited(
+          "an account may have " + AT_ONCE_PER_ACCOUNT + " challenges under way");
+    }
+    return !busy && running.add(work);
+  }
+
+  private synchronized void end(Work work) {
+    running.remove(work);
+  }
+
+  /** Deletes, in one part of the store, the orders that ended a day ago with their certificates. */
+  void sweep(long round) {
+    Instant before = clock.instant().minus(KEPT);
+    rows.deleteIf(
+        Long.toHexString(PARTS + round % PARTS),
+        order ->
+            order.fixed().expires().isBefore(before)
+                && (order.certificate().length() == 0
+                    || order.fixed().notAfter() < before.getEpochSecond()));
+  }
+}

@@ -1,0 +1,124 @@
+package io.countersign.admin.internal.acme;
+
+import io.countersign.client.RequestStatus;
+import io.countersign.client.SigningOptions;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.ca.CaResult;
+import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.client.ca.CrlOptions;
+import io.countersign.client.ca.RevocationList;
+import io.countersign.client.ca.RevocationReason;
+import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.acme.AcmeException;
+import io.countersign.client.internal.acme.AcmeOrder;
+import io.countersign.client.internal.acme.AcmeProfile;
+import io.countersign.client.internal.acme.ValidatorQuestion;
+import io.countersign.client.internal.acme.ValidatorReports;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.AcmeTerms;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** An ACME key of a ring, reached as a requester. Thread-safe. */
+final class RingIssuing implements Issuing {
+  /** With the validators' time, it stays below the 30 seconds after which lego gives up. */
+  private static final Duration WAIT = Duration.ofSeconds(15);
+
+  private static final SigningOptions OPTIONS =
+      SigningOptions.DEFAULT.withValidity(Duration.ofMinutes(10));
+
+  private final RingAccess access;
+  private final CertificateAuthority ca;
+  private final String key;
+  private final Semaphore revoking = new Semaphore(1, true);
+  private volatile List<X509Certificate> chain = List.of();
+
+  RingIssuing(RingAccess access, CertificateAuthority ca, String key) {
+    this.access = access;
+    this.ca = ca;
+    this.key = key;
+  }
+
+  /** Takes newer records and the present chain. */
+  void refresh() throws IOException, InterruptedException {
+    access.refresh();
+    chain = ca.chain();
+  }
+
+  ValidatorReports readiness() throws InterruptedException {
+    return ValidatorReports.read(
+        access.coordinators().get(ValidatorReports.path(key), Duration.ZERO));
+  }
+
+  @Override
+  public AcmeTerms terms() {
+    return AcmeTerms.of(access.ring(), key)
+        .orElseThrow(() -> AcmeException.unavailable("key " + key + " is no ACME key any more"));
+  }
+
+  @Override
+  public List<X509Certificate> chain() {
+    return chain;
+  }
+
+  @Override
+  public ValidatorReports ask(ValidatorQuestion question) throws InterruptedException {
+    return ValidatorReports.ask(access.coordinators(), key, question);
+  }
+
+  @Override
+  public Octets sign(AcmeOrder order, Octets toBeSigned) throws IOException, InterruptedException {
+    Ring.KeySet set = terms().key();
+    ToBeSigned item =
+        ToBeSigned.of(
+            "ACME certificate for " + order.names().get(0),
+            "x509",
+            terms().algorithm(),
+            toBeSigned.toByteArray());
+    Answer answer =
+        access.submitter().runUnwatched(access.request(key, item, OPTIONS), item.content(), WAIT);
+    if (!answer.isSigned() || !item.isSignedBy(set.verificationKey(), answer.signature())) {
+      throw unsigned(answer.status());
+    }
+    return AcmeProfile.signed(toBeSigned, answer.signature());
+  }
+
+  @Override
+  public boolean revoke(X509Certificate certificate, RevocationReason reason)
+      throws IOException, InterruptedException {
+    if (!revoking.tryAcquire(WAIT.toSeconds(), TimeUnit.SECONDS)) {
+      throw AcmeException.unavailable("other revocations are being signed: try again");
+    }
+    try {
+      CaResult<RevocationList> result =
+          ca.revoke(
+                  List.of(certificate),
+                  List.of(),
+                  reason,
+                  CrlOptions.DEFAULT.withLifetime(terms().crlLifetime()))
+              .options(OPTIONS)
+              .run(WAIT);
+      if (result.value().isEmpty()) {
+        throw unsigned(result.status().orElseThrow());
+      }
+      return result.status().isPresent();
+    } finally {
+      revoking.release();
+    }
+  }
+
+  /** Cancels a request that still waits, so that attempts do not pile up. */
+  private AcmeException unsigned(RequestStatus status) throws InterruptedException {
+    if (!status.hasEnded()) {
+      Answer unused = access.submitter().cancel(status.id());
+    }
+    return AcmeException.unavailable(
+        "the ring has not signed: " + (status.hasEnded() ? status.reason() : status.missing()));
+  }
+}
