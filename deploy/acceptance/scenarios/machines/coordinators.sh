@@ -10,4 +10,10 @@ must cs lab drill coordinators --kills 1 --seed "$seed" # In both modes, which t
 kill_nodes coordinator
 signs
 says 0 "CRL 6, entries: $crl_entries" cs ca crl --fetch --der
+# The ACME account has come through the restore, and follows into the database. The revocation holds.
+start_acme
+has "$work/logs/acme.log" 'are in PostgreSQL'
+must lego_http app.localhost run
+soon 0 ': revoked' ocsp_of "$work/revoked.pem"
+end_nodes acme ca
 stop_ring

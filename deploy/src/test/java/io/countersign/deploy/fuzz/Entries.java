@@ -1,5 +1,6 @@
 package io.countersign.deploy.fuzz;
 
+import io.countersign.admin.internal.acme.AcmeParts;
 import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
 import io.countersign.client.internal.link.MirrorParts;
@@ -37,6 +38,8 @@ public final class Entries {
     single("ring-records", RingRecords::new);
     single("satellites", Satellites::new);
     single("shares", ShareFiles::new);
+    ALL.put("acme", AcmeParts::parts);
+    ALL.put("ed25519", EdwardsFiles::parts);
     ALL.put("arguments", Arguments::parts);
     ALL.put("custody", Custodies::parts);
     ALL.put("identities", Identities::parts);

@@ -14,6 +14,7 @@ import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.formats.Formats;
 import io.countersign.client.internal.formats.PublicKeys;
 import io.countersign.client.internal.formats.SigningInputs;
+import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.pkcs11.RpcParts;
 import io.countersign.client.internal.timestamp.Stamper;
@@ -59,7 +60,7 @@ final class SignatureFiles {
     Map<String, Entry> parts = new HashMap<>(timeStamps(document));
     List<Prepared> prepared = new ArrayList<>();
     for (SignatureFormat format : Formats.all()) {
-      if (parts.containsKey(format.name())) {
+      if (parts.containsKey(format.name()) || format.name().equals(MinisignFormat.NAME)) {
         continue;
       }
       boolean isJar = format.name().equals("jar");

@@ -1,0 +1,77 @@
+# shellcheck shell=bash disable=SC2154
+# certbot and lego obtain, renew and revoke while a device is down, and a server that turns hostile gets nothing.
+remember "acme=$(free_address)" "publisher=$(free_address)" "resolver=$(free_address)" "challenges=$(free_address)"
+remember "directory=https://localhost:${acme#*:}/directory" "acme_tls=$nodes/../client/acme/acme/tls.pem"
+dns=$(free_address) site=$(free_address) fooled=$(free_address)
+says 1 'no ACME key' cs serve acme --new-binding
+must cs up --acme --non-interactive --wait "$limit"
+# The trial's own address may be taken on this machine.
+must cs key limits acme-root --clear all --yes
+must cs key limits acme --permit dns:test --permit dns:localhost --permit "url:http://$publisher" --exclude dns:secret.test --yes
+validators=("$nodes"/*/validator.conf)
+for file in "${validators[@]}"; do printf 'resolver = "%s"\nhttp-port = %s\n' "$resolver" "${challenges#*:}" >>"$file"; done
+says 0 'warning: published CRL of key acme' cs status
+run_node dns pebble-challtestsrv -dns01 "$resolver" -management "$dns" -http01 '' -https01 '' -tlsalpn01 '' -defaultIPv4 127.0.0.1 -defaultIPv6 ''
+start_acme
+{ curl -fs "http://$publisher/acme.cer" | openssl x509 -inform DER && cat "$nodes/../acme-root.pem"; } >"$work/acme-chain.pem"
+says 0 'vouch for 3 of 3' cs doctor --format json
+
+kill_nodes basalt
+with_certbot() {
+  REQUESTS_CA_BUNDLE=$acme_tls certbot "$@" --server "$directory" --config-dir certbot --work-dir certbot --logs-dir certbot --non-interactive
+}
+obtain=(certonly --standalone --http-01-address 127.0.0.1 --http-01-port "${challenges#*:}" --agree-tos --register-unsafely-without-email)
+read -ra binding < <(cs serve acme --new-binding)
+must with_certbot "${obtain[@]}" "${binding[@]}" -d www.example.test,example.test
+says 1 'was used for another account' lego_http app.localhost --eab --kid "${binding[1]}" --hmac "${binding[3]}" run
+read -ra binding < <(cs serve acme --new-binding)
+remember "lego_binding=--eab --kid ${binding[1]} --hmac ${binding[3]}"
+cat >txt <<SCRIPT
+#!/bin/sh
+[ "\$1" = present ] && action=set || action=clear
+curl -fs -d "{\"host\": \"\$2\", \"value\": \"\$3\"}" "http://$dns/\$action-txt"
+SCRIPT
+chmod +x txt
+wildcard() { EXEC_PATH=$PWD/txt EXEC_POLLING_INTERVAL=1 with_lego --dns exec --dns.disable-cp --domains '*.example.test' "$@"; }
+must wildcard run
+says 1 'rejectedIdentifier.*secret.test is excluded' lego_http secret.test run
+
+end_nodes acme ca
+start_acme
+live=certbot/live/www.example.test
+cp $live/cert.pem first.pem
+must with_certbot renew --force-renewal --no-random-sleep-on-renew
+says 1 differ cmp first.pem $live/cert.pem
+says 0 'responded with a certificate' wildcard renew --days 100 --no-random-sleep
+cp "$work/lego/certificates/_.example.test.crt" "$work/revoked.pem"
+run_node site openssl s_server -www -accept "$site" -cert $live/cert.pem -cert_chain $live/chain.pem -key $live/privkey.pem
+eventually curl -fsS --cacert "$nodes/../acme-root.pem" --resolve "www.example.test:${site#*:}:127.0.0.1" "https://www.example.test:${site#*:}/"
+soon 0 ': good' ocsp_of $live/cert.pem
+must crl_check $live/cert.pem
+must with_certbot revoke --cert-path $live/cert.pem --key-path $live/privkey.pem --reason keycompromise --no-delete-after-revoke
+must wildcard revoke
+for file in $live/cert.pem "$work/revoked.pem"; do
+  soon 0 ': revoked' ocsp_of "$file"
+  has said 'Response verify OK'
+  says 2 'certificate revoked' crl_check "$file"
+done
+must crl_check first.pem
+says 1 unauthorized openssl ocsp -issuer "$work/acme-chain.pem" -serial 1 -url "http://$publisher/ocsp/acme"
+says 0 'event="revoked",key="acme"} 2' curl -fs --cacert "$acme_tls" "${directory%/*}/metrics"
+curl -fs "http://$publisher/metrics" >>said
+mapfile -t alerted < <(grep -oE 'countersign_(acme|publisher)_\w+' "$root/deploy/docs/monitoring/alerts.yml")
+has said "${alerted[@]}"
+start_nodes basalt
+await_up basalt
+says '[04]' '' cs key refresh acme --yes --wait 1
+must lego_http during.localhost run
+eventually cs doctor
+
+# One site's validator now looks where the attacker answers.
+echo "http-port = ${fooled#*:}" >>"${validators[0]}"
+must cs member add-requester front --local --into front --key acme --yes
+must test_program admin.internal.acme.HostileServer front/rings/local/client/client.conf "${challenges#*:}" "${fooled#*:}"
+cat said
+sed -i '$d' "${validators[0]}"
+end_nodes acme ca dns site
+says 2 'acme.crl cannot be fetched' cs doctor
