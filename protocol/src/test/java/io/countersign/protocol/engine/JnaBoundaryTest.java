@@ -22,9 +22,11 @@ class JnaBoundaryTest {
           });
 
   @Test
-  void onlyTheEngineKnowsJnaAndConscrypt() {
+  void onlyTheEngineAndSodiumKnowJnaAndConscrypt() {
     noClasses()
         .that()
+        .doNotHaveFullyQualifiedName("io.countersign.protocol.internal.ed25519.Sodium")
+        .and()
         .resideOutsideOfPackage("io.countersign.protocol.engine..")
         .should()
         .dependOnClassesThat()

@@ -96,8 +96,8 @@ class ParserLimitsTest {
 
   @Test
   void aKeyRecordHasItsVersionsThresholdAndQuorums() {
-    assertRefused(RECORD, "v", "this program knows", 0, 3);
-    assertRefused(RECORD, "v", "has version 1", 2);
+    assertRefused(RECORD, "v", "this program knows", 0, 5);
+    assertRefused(RECORD, "v", "has version 1", 2, 3, 4);
     assertRefused(RECORD, "version", "at least 1", 0);
     assertRefused(RECORD, "threshold", "need 2 <= t <= n", 1, 4);
     assertTakes(RECORD, "threshold", 3);

@@ -25,7 +25,7 @@ class SharingTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"POLY", "POLYZ"})
+      names = {"POLY", "POLYZ", "FROST"})
   void thePartsMakeTheExponentAndLieBelowLambda(Family family) {
     SecureRandom random = seeded(1);
     for (int t = 2; t <= 5; t++) {
@@ -50,7 +50,7 @@ class SharingTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"POLY", "POLYZ"})
+      names = {"POLY", "POLYZ", "FROST"})
   void allPartsButOneAreDrawnWithoutLookingAtTheExponent(Family family) {
     List<BigInteger> one = Sharing.split(family, BigInteger.valueOf(169), LAMBDA, FOUR, seeded(7));
     List<BigInteger> other =
@@ -63,7 +63,7 @@ class SharingTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"POLY", "POLYZ"})
+      names = {"POLY", "POLYZ", "FROST"})
   void everyPartTakesEveryValue(Family family) {
     SecureRandom random = seeded(3);
     Map<Integer, Set<BigInteger>> seen = new HashMap<>();

@@ -14,7 +14,7 @@ class SignatureAlgorithmTest {
   private static final BigInteger N = TestVectors.ADD_2_3.record().modulus();
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "RSA.*")
   void refusesASaltOfAnotherLength(SignatureAlgorithm algorithm) {
     Octets dochash = Octets.of(new byte[algorithm.digestLength()]);
     int wanted = algorithm.saltLength();
@@ -29,7 +29,7 @@ class SignatureAlgorithmTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "RSA.*")
   void refusesAHashOfAnotherLength(SignatureAlgorithm algorithm) {
     Octets salt = Octets.of(new byte[algorithm.saltLength()]);
     Octets dochash = Octets.of(new byte[algorithm.digestLength() - 1]);
@@ -38,7 +38,7 @@ class SignatureAlgorithmTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "RSA.*")
   void refusesAModulusThatIsTooShort(SignatureAlgorithm algorithm) {
     Octets dochash = Octets.of(new byte[algorithm.digestLength()]);
     Octets salt = Octets.of(new byte[algorithm.saltLength()]);

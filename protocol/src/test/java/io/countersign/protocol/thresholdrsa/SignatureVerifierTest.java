@@ -22,7 +22,7 @@ class SignatureVerifierTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "RSA.*")
   void acceptsASignatureAndNoMutationOfIt(SignatureAlgorithm algorithm) {
     MutatedSignatures made =
         new MutatedSignatures(algorithm, number -> ("order " + number).getBytes(UTF_8), SEED);
@@ -37,7 +37,7 @@ class SignatureVerifierTest {
 
   /** A salt of zeros or ones looks like the padding or the separator before it. */
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "RSA.*")
   void acceptsAnEmptyMessageAndAUniformSalt(SignatureAlgorithm algorithm) {
     for (int salt : new int[] {0, 1, 0xff}) {
       assertAccepted(algorithm, new byte[0], MutatedSignatures.sign(algorithm, new byte[0], salt));

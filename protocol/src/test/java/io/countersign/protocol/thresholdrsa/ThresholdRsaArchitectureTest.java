@@ -22,7 +22,8 @@ class ThresholdRsaArchitectureTest {
         .resideInAPackage(MATHEMATICS)
         .should()
         .onlyDependOnClassesThat()
-        .resideInAnyPackage(MATHEMATICS, "java..", "org.jspecify..")
+        .resideInAnyPackage(
+            MATHEMATICS, "io.countersign.protocol.internal.ed25519", "java..", "org.jspecify..")
         .check(CLASSES);
   }
 

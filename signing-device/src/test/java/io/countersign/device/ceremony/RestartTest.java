@@ -57,7 +57,9 @@ class RestartTest {
       mode = EnumSource.Mode.EXCLUDE,
       names = {"OBJECTS", "ABORTED"})
   void anAbortLeavesNothingOrTheWholeRing(Kind last) {
-    Simulation run = new Simulation(Fixture.plan(), folder, 4);
+    Simulation run =
+        new Simulation(
+            last == Kind.CONTRIBUTED ? Fixture.withEd25519() : Fixture.plan(), folder, 4);
     AtomicBoolean dead = new AtomicBoolean();
     run.dies =
         (party, step) -> {

@@ -119,7 +119,7 @@ public enum Bound {
   }
 
   private boolean isDuration() {
-    return this != MAX_PATH_LENGTH && this != MIN_KEY_BITS;
+    return this != ACME && this != MAX_PATH_LENGTH && this != MIN_KEY_BITS;
   }
 
   /** Returns true if the later limits allow something that this bound forbade in the earlier. */

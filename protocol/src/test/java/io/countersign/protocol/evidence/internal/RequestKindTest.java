@@ -26,7 +26,7 @@ class RequestKindTest {
   void aMandateCoversOnlyOrdinarySignatures() {
     assertThat(purposes(RequestKind::isCoverable))
         .containsExactlyInAnyOrder(
-            "document", "x509", "crl", "ocsp", "csr", "cms", "jws", "timestamp", "licence");
+            "document", "x509", "crl", "ocsp", "csr", "cms", "jws", "timestamp", "licence", "ssh");
   }
 
   @Test

@@ -91,7 +91,7 @@ class VerifyFormsTest {
     assertThatThrownBy(() -> PublicKeyFile.read(file("key", secret)))
         .hasMessageContaining("holds a private key");
     assertThatThrownBy(() -> PublicKeyFile.read(file("key", DOCUMENT)))
-        .hasMessageContaining("holds no RSA public key");
+        .hasMessageContaining("holds no RSA or Ed25519 public key");
   }
 
   @Test
@@ -101,7 +101,7 @@ class VerifyFormsTest {
         org.bouncycastle.util.Arrays.concatenate(certificate.getEncoded(), bytes("\n" + pem));
 
     assertThatThrownBy(() -> PublicKeyFile.read(file("key", both)))
-        .hasMessageContaining("holds no RSA public key");
+        .hasMessageContaining("holds no RSA or Ed25519 public key");
   }
 
   @Test
