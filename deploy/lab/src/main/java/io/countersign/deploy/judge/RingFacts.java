@@ -119,7 +119,7 @@ record RingFacts(
           entry.objects("families").stream()
               .map(
                   family ->
-                      family.text("family").equals("frost")
+                      family.textOr("family").equals("frost")
                           ? Crypto.key(
                               "Ed25519", "302a300506032b6570032100" + family.text("modulus"))
                           : Crypto.rsa(family.text("modulus"), family.number("publicExponent")))

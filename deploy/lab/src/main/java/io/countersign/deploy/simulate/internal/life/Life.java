@@ -155,9 +155,8 @@ public final class Life {
   private final Nemesis nemesis;
   private final Random random;
 
-  private Life(long seed, Plan plan, @Nullable Consumer<String> reader) {
-    boolean edwards = seed % 2 == 1 && plan.version() >= Versions.PROOFS && Sodium.isUsable();
-    Founding founding = Founding.of(plan.shape(), edwards ? KeyType.ED25519 : KeyType.RSA);
+  private Life(long seed, Plan plan, KeyType type, @Nullable Consumer<String> reader) {
+    Founding founding = Founding.of(plan.shape(), type);
     this.plan = plan;
     world = World.of(seed, founding.fixture(), Optional.of(caDatabase.path()), reader);
     cast = Cast.of(world, founding, plan.version());
@@ -174,7 +173,9 @@ public final class Life {
    * @param reader receives the trace line by line; may be null
    */
   public static Outcome run(long seed, @Nullable Consumer<String> reader) {
-    return run(seed, Plan.of(seed), reader, cast -> {});
+    Plan plan = Plan.of(seed);
+    boolean edwards = seed % 2 == 1 && plan.version() >= Versions.PROOFS && Sodium.isUsable();
+    return run(seed, plan, edwards ? KeyType.ED25519 : KeyType.RSA, reader, cast -> {});
   }
 
   /**
@@ -183,8 +184,8 @@ public final class Life {
    * @param atEnd sees the ring before it is taken down
    */
   static Outcome run(
-      long seed, Plan plan, @Nullable Consumer<String> reader, Consumer<Cast> atEnd) {
-    Life life = new Life(seed, plan, reader);
+      long seed, Plan plan, KeyType type, @Nullable Consumer<String> reader, Consumer<Cast> atEnd) {
+    Life life = new Life(seed, plan, type, reader);
     Cast cast = life.cast;
     try {
       life.play();

@@ -10,6 +10,7 @@ import io.countersign.deploy.simulate.internal.site.Client;
 import io.countersign.deploy.simulate.internal.site.Node;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Threshold;
@@ -53,6 +54,7 @@ class JudgedLifeTest {
         Life.run(
             1,
             new Life.Plan(new Threshold(2, 3), 4, false, false, EVENTS),
+            KeyType.RSA,
             trace::add,
             this::export);
     assertThat(outcome.broken()).isEmpty();

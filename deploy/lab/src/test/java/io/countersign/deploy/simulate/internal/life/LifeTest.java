@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.simulate.Outcome;
 import io.countersign.deploy.simulate.Runs;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,8 +92,8 @@ class LifeTest {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();
 
-    Outcome once = Life.run(1, plan, first::add, cast -> {});
-    Outcome again = Life.run(1, plan, second::add, cast -> {});
+    Outcome once = Life.run(1, plan, KeyType.RSA, first::add, cast -> {});
+    Outcome again = Life.run(1, plan, KeyType.RSA, second::add, cast -> {});
 
     assertThat(second).isEqualTo(first).anyMatch(line -> line.matches(".* in epoch [1-9].*"));
     assertThat(again).isEqualTo(once);

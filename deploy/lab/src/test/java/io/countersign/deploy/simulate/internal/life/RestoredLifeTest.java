@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.RingState;
+import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,7 @@ class RestoredLifeTest {
         Life.run(
             1,
             new Life.Plan(new Threshold(2, 3), 4, false, false, EVENTS),
+            KeyType.RSA,
             line -> {},
             cast -> {
               records.add(cast.site().world.known().firstRecord());
