@@ -3,18 +3,22 @@
 remember "acme=$(free_address)" "publisher=$(free_address)" "resolver=$(free_address)" "challenges=$(free_address)"
 remember "directory=https://localhost:${acme#*:}/directory" "acme_tls=$nodes/../client/acme/acme/tls.pem"
 dns=$(free_address) site=$(free_address) fooled=$(free_address)
+start_nodes cobalt
 says 1 'no ACME key' cs serve acme --new-binding
 must cs up --acme --non-interactive --wait "$limit"
 # The trial's own address may be taken on this machine.
 must cs key limits acme-root --clear all --yes
 must cs key limits acme --permit dns:test --permit dns:localhost --permit "url:http://$publisher" --exclude dns:secret.test --yes
+says 3 'an ACME key' cs key limits acme --clear all --yes
 validators=("$nodes"/*/validator.conf)
 for file in "${validators[@]}"; do printf 'resolver = "%s"\nhttp-port = %s\n' "$resolver" "${challenges#*:}" >>"$file"; done
 says 0 'warning: published CRL of key acme' cs status
 run_node dns pebble-challtestsrv -dns01 "$resolver" -management "$dns" -http01 '' -https01 '' -tlsalpn01 '' -defaultIPv4 127.0.0.1 -defaultIPv6 ''
 start_acme
 { curl -fs "http://$publisher/acme.cer" | openssl x509 -inform DER && cat "$nodes/../acme-root.pem"; } >"$work/acme-chain.pem"
-says 0 'vouch for 3 of 3' cs doctor --format json
+# doctor_finds VERDICT TEXT: its exit code tells nothing here, since the backups are stale.
+doctor_finds() { jq -en --arg verdict "$1" --arg text "$2" '[input | .. | objects] | any(.verdict == $verdict and (.text | contains($text)))' <(cs doctor --format json || true); }
+eventually doctor_finds GOOD 'vouch for 3 of 3'
 
 kill_nodes basalt
 with_certbot() {
@@ -63,15 +67,20 @@ mapfile -t alerted < <(grep -oE 'countersign_(acme|publisher)_\w+' "$root/deploy
 has said "${alerted[@]}"
 start_nodes basalt
 await_up basalt
-says '[04]' '' cs key refresh acme --yes --wait 1
+"$countersign" key refresh acme --yes --wait "$limit" >refresh.log 2>&1 &
+refresh=$!
+eventually grep -q 'is active' refresh.log
 must lego_http during.localhost run
-eventually cs doctor
+wait $refresh || fail "$(cat refresh.log)"
 
 # One site's validator now looks where the attacker answers.
 echo "http-port = ${fooled#*:}" >>"${validators[0]}"
 must cs member add-requester front --local --into front --key acme --yes
+run_node front "$countersign" serve acme --home front --listen "$(free_address)"
 must test_program admin.internal.acme.HostileServer front/rings/local/client/client.conf "${challenges#*:}" "${fooled#*:}"
 cat said
 sed -i '$d' "${validators[0]}"
-end_nodes acme ca dns site
-says 2 'acme.crl cannot be fetched' cs doctor
+eventually grep -q 'certificates of key' "$work/logs/front.log"
+lacks "$work/logs/front.log" 'whoever takes'
+end_nodes acme ca dns site front
+must doctor_finds AWAY 'acme.crl cannot be fetched'

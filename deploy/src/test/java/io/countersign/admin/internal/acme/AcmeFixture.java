@@ -82,7 +82,7 @@ final class AcmeFixture implements Issuing, AutoCloseable {
     SiteValidator.Site site =
         new SiteValidator.Site() {
           @Override
-          public void requireReady() {}
+          public void requireReady(NameLimits names) {}
 
           @Override
           public void require(NameLimits names, ValidatorQuestion.Challenge asked) {

@@ -194,6 +194,7 @@ public final class AcmeServer implements AutoCloseable {
 
   private static Optional<NodeConfig.DatabasePart> coordinatorsDatabase(RingFolder ring) {
     return ring.coordinators().stream()
+        .filter(node -> Files.exists(node.config()))
         .flatMap(
             node ->
                 NodeConfigReader.read(node.config()).part()

@@ -18,9 +18,11 @@ import io.countersign.deploy.config.ValidatorFile;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.AcmeTerms;
 import io.countersign.protocol.evidence.internal.Bound;
@@ -72,10 +74,17 @@ http-port = 5002
     ChangeResult result;
     try (RingUpdater updater =
         RingUpdater.open(folder, ChangeSettings.waiting(timeout), here.listener())) {
-      if (!updater.ring().policy().people().isEmpty()) {
+      Ring ring = updater.ring();
+      List<String> approvers =
+          ring.inForce(Role.DEVICE).stream()
+              .flatMap(device -> ring.agentsOf(device.name(), RingRecord.SWA).stream())
+              .filter(agent -> !ring.revokes(agent))
+              .map(Ring.Agent::name)
+              .toList();
+      if (approvers.stream().anyMatch(name -> ring.policy().kind(name) != AgentKind.MACHINE)) {
         throw new AdminException(
             Reason.LOCAL,
-            "--acme is for a trial ring without people: for this ring, follow docs/sign/acme.md");
+            "--acme is for a trial ring whose machines approve: for this ring, follow docs/sign/acme.md");
       }
       updater.requireVersion(Versions.PROOFS, "of the ACME key");
       for (String key : List.of(ROOT, KEY)) {
@@ -88,7 +97,8 @@ http-port = 5002
                           here.home(),
                           key,
                           KeyType.RSA,
-                          Purposes.ofField(key.equals(KEY) ? "x509,crl,ocsp" : "x509,crl")),
+                          Purposes.ofField(key.equals(KEY) ? "x509,crl,ocsp" : "x509,crl"),
+                          approvers),
                       updater,
                       transcript -> {});
           if (!added.isDone()) {

@@ -60,6 +60,18 @@ public final class KeyDealing {
   public static KeyDealing of(
       RingUpdater updater, Path home, String name, KeyType type, Purposes purposes)
       throws IOException {
+    return of(updater, home, name, type, purposes, List.of());
+  }
+
+  /** Prepares a key for these approvers; with none, for all. */
+  public static KeyDealing of(
+      RingUpdater updater,
+      Path home,
+      String name,
+      KeyType type,
+      Purposes purposes,
+      List<String> approvers)
+      throws IOException {
     Ring ring = updater.ring();
     Ring.KeySet like = ring.swa();
     List<String> devices = Roster.of(ring.configuration()).devices(like.record());
@@ -70,8 +82,7 @@ public final class KeyDealing {
         lead = "%s"
         keys = [{
           name = "%s", purpose = %s, %s, threshold = %d, quorum = %d
-          devices = ["%s"]
-        }]
+          devices = ["%s"]%s }]
         """
             .formatted(
                 ring.name(),
@@ -81,7 +92,10 @@ public final class KeyDealing {
                 type == KeyType.RSA ? "bits = " + like.modulusBits() : "type = ed25519",
                 like.record().threshold(),
                 devices.stream().mapToInt(device -> ring.quorum(like, device)).min().orElseThrow(),
-                String.join("\", \"", devices));
+                String.join("\", \"", devices),
+                approvers.isEmpty()
+                    ? ""
+                    : ", agents = [\"" + String.join("\", \"", approvers) + "\"]");
     Path file = PrivateFiles.folder(updater.folder().run()).resolve(name + ".conf");
     PrivateFiles.replace(file, text);
     String does =

@@ -46,7 +46,8 @@ public record LimitChange(
 
   private static List<String> labels(String typed) {
     if (typed.equals("all")) {
-      return LABELS;
+      // Without it, machines would approve all that the ACME server asks, so it must be named.
+      return LABELS.stream().filter(label -> !label.equals(Bound.ACME.label())).toList();
     }
     String label = typed.equals(Bound.NO_CA_TEXT) ? Bound.MAX_PATH_LENGTH.label() : typed;
     if (!LABELS.contains(label)) {

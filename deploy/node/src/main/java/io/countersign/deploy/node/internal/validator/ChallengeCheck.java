@@ -29,8 +29,10 @@ public final class ChallengeCheck implements SiteValidator.Site {
   }
 
   @Override
-  public void requireReady() {
-    ValidatorFile unused = settings();
+  public void requireReady(NameLimits names) {
+    if (settings().resolver().isEmpty() && names.hostProblem("localhost").isPresent()) {
+      throw AcmeException.unavailable("its " + ValidatorFile.NAME + " names no resolver");
+    }
   }
 
   private ValidatorFile settings() {

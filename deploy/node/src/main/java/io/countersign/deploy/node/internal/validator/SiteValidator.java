@@ -33,7 +33,7 @@ public final class SiteValidator implements Validator {
 
   /** The network as this site sees it. Methods throw {@link AcmeException}. */
   public interface Site {
-    void requireReady();
+    void requireReady(NameLimits names);
 
     /** Requires that the name answers the challenge. */
     void require(NameLimits names, ValidatorQuestion.Challenge challenge);
@@ -64,7 +64,7 @@ public final class SiteValidator implements Validator {
   public Finding answer(AcmeTerms terms, Octets question) {
     try {
       if (question.length() == 0) {
-        site.requireReady();
+        site.requireReady(NameLimits.of(terms.limits()));
         return Finding.FINE;
       }
       ValidatorQuestion asked = Json.read("acme", question.toByteArray(), ValidatorQuestion.class);
