@@ -1,10 +1,15 @@
 #!/usr/bin/env bash
 # A benchmark, not a check: certificates by http-01 from a 2-of-3 ring with 2048-bit keys, beside pebble without its delays.
-# Needs pebble. CERTIFICATES changes how many the ring issues (default 10,000).
+# Needs pebble. CERTIFICATES changes how many the ring issues (default 10,000). With --memory, it measures only the heap, without a ring.
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/scenarios/library.sh"
 unset COUNTERSIGN_CLIENT_OPTS
 cd "$work"
+if [ "${1:-}" = --memory ]; then
+  late_jit=(-XX:MarkSweepDeadRatio=0 -XX:MarkSweepAlwaysCompactCount=1)
+  test_program admin.internal.acme.AcmeMemory "$work/store"
+  exit
+fi
 acme=$(free_address) pebble=$(free_address) resolver=$(free_address) challenges=$(free_address)
 servers=()
 undo() { kill "${servers[@]}"; }

@@ -6,7 +6,9 @@ import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.security.GeneralSecurityException;
 import java.security.PublicKey;
+import java.security.Signature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import org.bouncycastle.asn1.pkcs.Attribute;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.operator.ContentVerifier;
 import org.bouncycastle.operator.DefaultAlgorithmNameFinder;
@@ -93,7 +96,7 @@ record Pkcs10(
    */
   void requireSignedBy(PublicKey signer) {
     for (Octets content : signed) {
-      if (verifies(verifier(signer), content)) {
+      if (verifiesAsEcdsa(signer, content) || verifies(verifier(signer), content)) {
         return;
       }
     }
@@ -103,6 +106,21 @@ record Pkcs10(
                 + " with definite lengths"
             : "the request's signature does not verify, so it was altered or made with another key."
                 + " Ask for a new one");
+  }
+
+  /** The usual case, for which Bouncy Castle's verifier would also compute a raw verification. */
+  private boolean verifiesAsEcdsa(PublicKey signer, Octets content) {
+    if (!algorithm.getAlgorithm().equals(X9ObjectIdentifiers.ecdsa_with_SHA256)) {
+      return false;
+    }
+    try {
+      Signature ecdsa = Signature.getInstance("SHA256withECDSA");
+      ecdsa.initVerify(signer);
+      ecdsa.update(content.toByteArray());
+      return ecdsa.verify(signature.toByteArray());
+    } catch (GeneralSecurityException | RuntimeException e) {
+      return false;
+    }
   }
 
   private boolean verifies(ContentVerifier verifier, Octets content) {

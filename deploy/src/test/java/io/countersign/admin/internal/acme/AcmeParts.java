@@ -1,11 +1,11 @@
 package io.countersign.admin.internal.acme;
 
 import io.countersign.admin.internal.publish.OcspParts;
-import io.countersign.client.internal.acme.AccountKey;
-import io.countersign.client.internal.acme.AcmeException;
-import io.countersign.client.internal.acme.AcmeMessage;
-import io.countersign.client.internal.acme.AcmeProfile;
-import io.countersign.client.internal.acme.ValidatorQuestion;
+import io.countersign.client.ca.internal.acme.AccountKey;
+import io.countersign.client.ca.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeMessage;
+import io.countersign.client.ca.internal.acme.AcmeProfile;
+import io.countersign.client.ca.internal.acme.ValidatorQuestion;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.ValidatorFile;
 import io.countersign.deploy.fuzz.Entry;

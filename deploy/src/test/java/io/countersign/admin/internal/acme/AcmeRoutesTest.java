@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.jwk.ECKey;
-import io.countersign.client.internal.acme.AcmeMessage;
-import io.countersign.client.internal.acme.ValidatorQuestion;
+import io.countersign.client.ca.internal.acme.AcmeMessage;
+import io.countersign.client.ca.internal.acme.ValidatorQuestion;
 import io.countersign.deploy.web.internal.WebServer;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;

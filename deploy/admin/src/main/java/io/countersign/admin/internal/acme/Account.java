@@ -1,7 +1,10 @@
 package io.countersign.admin.internal.acme;
 
-import io.countersign.client.internal.acme.AccountKey;
-import io.countersign.client.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AccountKey;
+import io.countersign.client.ca.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeMessage;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
@@ -17,6 +20,12 @@ record Account(
     List<String> contact,
     boolean deactivated,
     Map<String, Long> orders) {
+  /** Returns that of the key, without parsing it: it is stored in the form that RFC 7638 hashes. */
+  String thumbprint() {
+    return AcmeMessage.base64(
+        Octets.of(jwk.getBytes(StandardCharsets.US_ASCII)).sha256().toByteArray());
+  }
+
   AccountKey key() {
     return AccountKey.parse(jwk);
   }

@@ -1,10 +1,10 @@
 package io.countersign.admin.internal.acme;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.countersign.client.internal.acme.AccountKey;
-import io.countersign.client.internal.acme.AcmeException;
-import io.countersign.client.internal.acme.AcmeMessage;
-import io.countersign.client.internal.acme.AcmeOrder;
+import io.countersign.client.ca.internal.acme.AccountKey;
+import io.countersign.client.ca.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeMessage;
+import io.countersign.client.ca.internal.acme.AcmeOrder;
 import io.countersign.protocol.evidence.internal.AcmeTerms;
 import io.countersign.service.internal.storage.Storage;
 import java.net.InetAddress;
@@ -61,7 +61,7 @@ final class Accounts {
         .find(idOf(key))
         .map(Owner::account)
         .flatMap(accounts::find)
-        .filter(account -> account.key().thumbprint().equals(key.thumbprint()));
+        .filter(account -> account.thumbprint().equals(key.thumbprint()));
   }
 
   synchronized Account create(AccountKey key, AcmeMessage message, InetAddress caller) {

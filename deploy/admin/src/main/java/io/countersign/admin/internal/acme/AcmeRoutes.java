@@ -2,10 +2,10 @@ package io.countersign.admin.internal.acme;
 
 import io.countersign.admin.internal.publish.ServerMetrics;
 import io.countersign.client.ClientException;
-import io.countersign.client.internal.acme.AccountKey;
-import io.countersign.client.internal.acme.AcmeException;
-import io.countersign.client.internal.acme.AcmeMessage;
-import io.countersign.client.internal.acme.AcmeOrder;
+import io.countersign.client.ca.internal.acme.AccountKey;
+import io.countersign.client.ca.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeMessage;
+import io.countersign.client.ca.internal.acme.AcmeOrder;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
@@ -205,7 +205,7 @@ final class AcmeRoutes {
         || !AcmeMessage.text(inner.payload(), "account").equals(outer.header("kid"))
         || !AccountKey.parse(inner.payload().path("oldKey").toString())
             .thumbprint()
-            .equals(account.key().thumbprint())) {
+            .equals(account.thumbprint())) {
       throw AcmeException.malformed(
           "the inner JWS must name this URL, account and old key, and no nonce");
     }

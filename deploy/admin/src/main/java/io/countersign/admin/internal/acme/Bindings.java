@@ -1,8 +1,8 @@
 package io.countersign.admin.internal.acme;
 
-import io.countersign.client.internal.acme.AccountKey;
-import io.countersign.client.internal.acme.AcmeException;
-import io.countersign.client.internal.acme.AcmeMessage;
+import io.countersign.client.ca.internal.acme.AccountKey;
+import io.countersign.client.ca.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeMessage;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.protocol.thresholdrsa.Octets;

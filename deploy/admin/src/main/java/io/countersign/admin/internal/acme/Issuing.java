@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.acme;
 
 import io.countersign.client.ca.RevocationReason;
-import io.countersign.client.internal.acme.AcmeOrder;
-import io.countersign.client.internal.acme.ValidatorQuestion;
-import io.countersign.client.internal.acme.ValidatorReports;
+import io.countersign.client.ca.internal.acme.AcmeOrder;
+import io.countersign.client.ca.internal.acme.ValidatorQuestion;
+import io.countersign.client.ca.internal.acme.ValidatorReports;
 import io.countersign.protocol.evidence.internal.AcmeTerms;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.acme;
 
-import io.countersign.client.internal.acme.AcmeException;
-import io.countersign.client.internal.acme.AcmeMessage;
+import io.countersign.client.ca.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeMessage;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.countersign.admin.internal.acme;
 
-import io.countersign.client.internal.acme.AcmeOrder;
+import io.countersign.client.ca.internal.acme.AcmeOrder;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ record Order(
 
   /** Tells whether the order can go on. It is bound to the key that its account had. */
   boolean isOpen(Account owner, Instant now) {
-    return now.isBefore(fixed.expires()) && owner.key().thumbprint().equals(fixed.account());
+    return now.isBefore(fixed.expires()) && owner.thumbprint().equals(fixed.account());
   }
 
   String status(Account owner, Instant now) {

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.admin.internal.publish.CaPublisher;
 import io.countersign.admin.internal.publish.ServerMetrics;
 import io.countersign.client.ClientException;
-import io.countersign.client.internal.acme.AcmeException;
-import io.countersign.client.internal.acme.AcmeMessage;
-import io.countersign.client.internal.acme.AcmeOrder;
-import io.countersign.client.internal.acme.ValidatorQuestion;
-import io.countersign.client.internal.acme.ValidatorReports;
+import io.countersign.client.ca.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeMessage;
+import io.countersign.client.ca.internal.acme.AcmeOrder;
+import io.countersign.client.ca.internal.acme.ValidatorQuestion;
+import io.countersign.client.ca.internal.acme.ValidatorReports;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.internal.AcmeTerms;
 import io.countersign.protocol.internal.policy.LimitRule;
@@ -82,7 +82,7 @@ final class Orders {
     AcmeOrder fixed =
         new AcmeOrder(
             terms.key().serial(),
-            account.key().thumbprint(),
+            account.thumbprint(),
             names(payload.path("identifiers")),
             now.getEpochSecond(),
             notAfter(terms, payload, now).getEpochSecond(),

@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.acme;
 
-import io.countersign.client.internal.acme.AcmeException;
-import io.countersign.client.internal.acme.AcmeOrder;
+import io.countersign.client.ca.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeOrder;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.StringWriter;

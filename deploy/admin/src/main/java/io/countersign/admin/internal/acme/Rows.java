@@ -1,6 +1,6 @@
 package io.countersign.admin.internal.acme;
 
-import io.countersign.client.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeException;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.service.internal.storage.Storage;

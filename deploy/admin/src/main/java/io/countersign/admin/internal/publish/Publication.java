@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.publish;
 
+import io.countersign.client.ca.internal.acme.ValidatorReports;
 import io.countersign.client.internal.Deadline;
-import io.countersign.client.internal.acme.ValidatorReports;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.Ring;

@@ -1,10 +1,10 @@
 package io.countersign.deploy.node.internal.validator;
 
+import io.countersign.client.ca.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeMessage;
+import io.countersign.client.ca.internal.acme.AcmeOrder;
+import io.countersign.client.ca.internal.acme.ValidatorQuestion;
 import io.countersign.client.internal.Deadline;
-import io.countersign.client.internal.acme.AcmeException;
-import io.countersign.client.internal.acme.AcmeMessage;
-import io.countersign.client.internal.acme.AcmeOrder;
-import io.countersign.client.internal.acme.ValidatorQuestion;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.ValidatorFile;
 import io.countersign.protocol.internal.policy.NameLimits;

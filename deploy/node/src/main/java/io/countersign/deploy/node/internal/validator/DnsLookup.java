@@ -1,7 +1,7 @@
 package io.countersign.deploy.node.internal.validator;
 
+import io.countersign.client.ca.internal.acme.AcmeException;
 import io.countersign.client.internal.Deadline;
-import io.countersign.client.internal.acme.AcmeException;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.ValidatorFile;
 import java.net.InetAddress;

@@ -2,9 +2,9 @@ package io.countersign.deploy.node.internal.validator;
 
 import io.countersign.agent.internal.Validator;
 import io.countersign.agent.internal.Validator.Finding;
-import io.countersign.client.internal.acme.AcmeException;
-import io.countersign.client.internal.acme.AcmeOrder;
-import io.countersign.client.internal.acme.ValidatorQuestion;
+import io.countersign.client.ca.internal.acme.AcmeException;
+import io.countersign.client.ca.internal.acme.AcmeOrder;
+import io.countersign.client.ca.internal.acme.ValidatorQuestion;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;

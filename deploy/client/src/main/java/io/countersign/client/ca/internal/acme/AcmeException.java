@@ -1,4 +1,4 @@
-package io.countersign.client.internal.acme;
+package io.countersign.client.ca.internal.acme;
 
 import java.util.HashMap;
 import java.util.Map;

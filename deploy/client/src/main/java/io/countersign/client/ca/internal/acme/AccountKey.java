@@ -1,4 +1,4 @@
-package io.countersign.client.internal.acme;
+package io.countersign.client.ca.internal.acme;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
@@ -7,7 +7,9 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.RSAKey;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.text.Printable;
+import java.nio.charset.StandardCharsets;
 import java.security.PublicKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
@@ -52,8 +54,9 @@ public record AccountKey(JWK jwk, PublicKey key) {
         "use a public key on P-256, P-384 or P-521, or of RSA with 2048 to 8192 bits and the exponent 65537");
   }
 
+  /** Returns the JWK in the form of RFC 7638. */
   public String json() {
-    return jwk.toJSONString();
+    return new String(Json.write(jwk.getRequiredParams()), StandardCharsets.US_ASCII);
   }
 
   /** Returns the SHA-256 thumbprint of RFC 7638, in base64url. */

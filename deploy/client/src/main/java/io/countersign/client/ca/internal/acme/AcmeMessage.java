@@ -1,4 +1,4 @@
-package io.countersign.client.internal.acme;
+package io.countersign.client.ca.internal.acme;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,4 +1,4 @@
-package io.countersign.client.internal.acme;
+package io.countersign.client.ca.internal.acme;
 
 import io.countersign.protocol.internal.x509.ChainCertificates;
 import io.countersign.protocol.internal.x509.TbsCrl;

@@ -1,4 +1,4 @@
-package io.countersign.client.internal.acme;
+package io.countersign.client.ca.internal.acme;
 
 import io.countersign.client.ca.CertificateRequest;
 import io.countersign.protocol.evidence.internal.AcmeTerms;
