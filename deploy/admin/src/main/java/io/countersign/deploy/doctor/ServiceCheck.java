@@ -1,6 +1,5 @@
 package io.countersign.deploy.doctor;
 
-import io.countersign.admin.internal.publish.Publication;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
@@ -16,6 +15,7 @@ import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.doctor.internal.InterimWarning;
 import io.countersign.deploy.doctor.internal.MissingRecords;
+import io.countersign.deploy.doctor.internal.Publication;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.EvidenceException;

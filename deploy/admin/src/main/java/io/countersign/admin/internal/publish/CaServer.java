@@ -6,6 +6,7 @@ import io.countersign.admin.Listener;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.doctor.internal.Publication;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.web.internal.Refusal;

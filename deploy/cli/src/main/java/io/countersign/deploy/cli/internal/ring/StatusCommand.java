@@ -1,7 +1,6 @@
 package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.admin.internal.backup.Copies;
-import io.countersign.admin.internal.publish.Publication;
 import io.countersign.admin.internal.ring.NodeHost;
 import io.countersign.admin.internal.ring.RingStatus;
 import io.countersign.admin.internal.session.DelegationText;
@@ -14,6 +13,7 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.unlock.LockText;
 import io.countersign.deploy.doctor.internal.InterimWarning;
+import io.countersign.deploy.doctor.internal.Publication;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.internal.SharedProcess;

@@ -1,4 +1,4 @@
-package io.countersign.admin.internal.publish;
+package io.countersign.deploy.doctor.internal;
 
 import io.countersign.client.ca.internal.acme.ValidatorReports;
 import io.countersign.client.internal.Deadline;
@@ -29,7 +29,7 @@ public final class Publication {
   private static final int NOT_FOUND = 404;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** Longer than {@link CaServer} takes to notice a new CRL. */
+  /** Longer than the publisher takes to notice a new CRL. */
   private static final Duration SETTLING = Duration.ofSeconds(15);
 
   /** One finding. */
@@ -37,7 +37,7 @@ public final class Publication {
 
   private Publication() {}
 
-  static List<CaUrls> urls(Ring ring) {
+  public static List<CaUrls> urls(Ring ring) {
     return ring.keys().stream()
         .filter(key -> !key.deleted() && key.record().purposes().contains("crl"))
         .flatMap(key -> CaUrls.of(ring.policy().limits(key.name())).stream())
