@@ -26,10 +26,10 @@ must cs node replace beat --local
 lose bots
 must cs node replace bots --local
 must cs node configure bots "${cards[@]}"
-# A node that is down while the only coordinator gets new keys would need the record as a file.
-await_up bot
+# bots is still joining, so it may get this record only as a file.
 must cs node replace coordinator --local --force
 signs_with pair
+await_up bot
 for log in "$nodes"/coordinator/log "$nodes"/coordinator/log-*; do must cs audit verify "$log" --witness "$nodes/amber"; done
 
 must cs node address amber "$(free_address)"

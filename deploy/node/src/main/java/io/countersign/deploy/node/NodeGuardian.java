@@ -6,12 +6,13 @@ import akka.actor.typed.ChildFailed;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import io.countersign.deploy.membership.internal.OwnEntry;
 import io.countersign.protocol.internal.text.Causes;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The root actor of a node. It starts the role's actor and its transport, and stops the process if
@@ -34,6 +35,7 @@ final class NodeGuardian {
 
   /**
    * @param revoked returns true if the current configuration revokes this node
+   * @param change returns why a record requires a restart, if one does
    * @param ending receives the exit code and the reason before the actor system is stopped
    */
   static Behavior<Void> create(
@@ -41,7 +43,7 @@ final class NodeGuardian {
       NodePart part,
       NodeTransport transport,
       BooleanSupplier revoked,
-      OwnEntry own,
+      Supplier<Optional<String>> change,
       BiConsumer<NodeExit, String> ending) {
     return Behaviors.setup(
         context -> {
@@ -65,7 +67,7 @@ final class NodeGuardian {
                     context.getSystem().terminate();
                   });
           guardian.start(context, name, part, transport);
-          guardian.restartOnChange(context, own);
+          guardian.restartOnChange(context, change);
           return guardian.watching(context);
         });
   }
@@ -81,7 +83,7 @@ final class NodeGuardian {
     context.getLog().info("node {} is starting", name);
   }
 
-  private void restartOnChange(ActorContext<Void> context, OwnEntry own) {
+  private void restartOnChange(ActorContext<Void> context, Supplier<Optional<String>> change) {
     ActorSystem<Void> system = context.getSystem();
     AtomicBoolean seen = new AtomicBoolean();
     system
@@ -90,7 +92,8 @@ final class NodeGuardian {
             REVOCATION_POLL,
             REVOCATION_POLL,
             () ->
-                own.change()
+                change
+                    .get()
                     .filter(why -> !seen.getAndSet(true))
                     .ifPresent(
                         why ->

@@ -271,6 +271,7 @@ public final class NodeMain {
                 system -> new PinnedSslEngineProvider(tls, ClusterSettings.MAXIMUM_FRAME)),
             new JournalSetup(parts::journal),
             new RingSetup(keys.ring()));
+    MissedCoordinator missed = new MissedCoordinator(keys.ring(), keys.records());
     try {
       return ActorSystem.create(
           NodeGuardian.create(
@@ -278,7 +279,7 @@ public final class NodeMain {
               part,
               transport(keys, settings),
               () -> isRevoked(keys),
-              own,
+              () -> own.change().or(missed::check),
               this::ending),
           config.ring(),
           setup);

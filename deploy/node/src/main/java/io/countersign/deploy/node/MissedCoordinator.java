@@ -1,0 +1,63 @@
+package io.countersign.deploy.node;
+
+import io.countersign.deploy.config.RecordFolder;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that a node has missed the record that moved or replaced all coordinators it knows. None
+ * can reach it any more, so the record comes as a file, which a node applies only when it starts.
+ * Not thread-safe.
+ */
+final class MissedCoordinator {
+  /** Checks for which the former coordinator may still deliver the record, and spare a restart. */
+  static final int PATIENCE = 16;
+
+  private static final Logger LOG = LoggerFactory.getLogger(MissedCoordinator.class);
+
+  private final Ring ring;
+  private final RecordFolder records;
+  private int checksBehind;
+
+  MissedCoordinator(Ring ring, RecordFolder records) {
+    this.ring = ring;
+    this.records = records;
+  }
+
+  /** Returns why the node must restart, if it must. */
+  Optional<String> check() {
+    checksBehind = Files.exists(records.file(ring.sequence() + 1)) ? checksBehind + 1 : 0;
+    if (checksBehind < PATIENCE) {
+      return Optional.empty();
+    }
+    checksBehind = 0;
+    Ring stored = ring.snapshot();
+    try {
+      records.obey(stored);
+    } catch (IOException | EvidenceException e) {
+      LOG.warn("this node could not start again; remove the file: {}", Causes.of(e));
+      return Optional.empty();
+    }
+    return Collections.disjoint(coordinators(ring), coordinators(stored))
+        ? Optional.of(
+            "record "
+                + stored.sequence()
+                + " in its directory has none of the coordinators that it knows; its next start applies that record")
+        : Optional.empty();
+  }
+
+  private static List<String> coordinators(Ring ring) {
+    return ring.inForce(Role.COORDINATOR).stream()
+        .map(one -> one.serial() + "@" + one.address())
+        .toList();
+  }
+}
