@@ -15,6 +15,7 @@ service.audit.syslog { host = 127.0.0.1, port = ${collector#*:}, tls = false }
 END
 
 kill_nodes amber
+own_process service
 restart_nodes service
 eventually health '.state == "sealed" and .policy == 2'
 operate unseal

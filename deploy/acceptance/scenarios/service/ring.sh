@@ -35,10 +35,12 @@ not_imported wrong import:form
 not_imported nothing-here 'does not exist'
 not_imported inconsistent.key import:private-exponent
 
-must cs up --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 1 --coordinators 3 "${database[@]}" \
-  --import-key own.enc --import-passphrase-file passphrase --wait 600
+JAVA_TOOL_OPTIONS=$COUNTERSIGN_CLIENT_OPTS must "$countersign" ring create --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 1 --coordinators 3 "${database[@]}" \
+  --import-key own.enc --import-passphrase-file passphrase
+own_process coordinator-{1,2,3}
+must cs up --one-process --wait 600
 eventually is_one_cluster
-must cs up --service --wait 600
+must cs up --one-process --service --wait 600
 grep '^ *countersign service do ' said >"$work/first-call"
 keep_public_key
 signs_as_openssl main own.key plain

@@ -1,12 +1,12 @@
 package io.countersign.deploy.node;
 
-import io.countersign.protocol.testing.TestPeople;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
 import java.nio.file.Files;
