@@ -59,7 +59,6 @@
     <countersign.external>../shared/external</countersign.external>
     <!-- Phases of steps that the program can run without. The profile launcher unbinds them: a plugin that is only skipped is still downloaded. -->
     <optional.validate>validate</optional.validate>
-    <optional.test>test</optional.test>
     <optional.package>package</optional.package>
   </properties>
 
@@ -495,7 +494,6 @@
       <id>launcher</id>
       <properties>
         <optional.package>none</optional.package>
-        <optional.test>none</optional.test>
         <optional.validate>none</optional.validate>
       </properties>
       <build>

@@ -40,28 +40,9 @@
         <configuration>
           <!-- Nothing is built beside this module: its tests have both cores. -->
           <forkCount>2</forkCount>
+          <!-- Simulated nodes are broken on purpose, and say so all the time. -->
+          <argLine>-XX:+UseSerialGC ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early} -Dcountersign.log=OFF</argLine>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>simulation</excludedGroups>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- It runs as many seeds as its time allows, so it has the machine to itself. -->
-            <id>simulation</id>
-            <phase>${optional.test}</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>simulation</groups>
-              <forkCount>1</forkCount>
-              <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dcountersign.log=OFF</argLine>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

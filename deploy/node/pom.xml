@@ -107,8 +107,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Nothing is built beside this module: its tests have both cores. -->
-          <forkCount>2</forkCount>
+          <!-- Nothing is built beside this module: its tests have both cores, and many wait for a cluster. -->
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
     </plugins>

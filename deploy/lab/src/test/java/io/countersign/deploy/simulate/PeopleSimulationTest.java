@@ -9,11 +9,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates rings of people under fixed seeds. {@code lab drill simulate --people} runs others. */
-@Tag("simulation")
 class PeopleSimulationTest {
   private static final long SEEDS = 10;
   private static final long HUNTED_SEEDS = 1000;

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.deploy.simulate.internal.reshare.ReshareScenario;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates a few resharings. {@code reshare-simulate.sh} runs every crash point, and seeds. */
-@Tag("simulation")
 class ReshareSimulationTest {
   private final List<String> lines = new ArrayList<>();
 

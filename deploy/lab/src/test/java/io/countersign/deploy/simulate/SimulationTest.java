@@ -8,14 +8,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Simulates a whole ring under a fixed list of seeds. A failing seed prints the command that shows
  * its trace; {@code countersign lab drill simulate} runs other seeds.
  */
-@Tag("simulation")
 class SimulationTest {
   private static final long SEEDS = 150;
 

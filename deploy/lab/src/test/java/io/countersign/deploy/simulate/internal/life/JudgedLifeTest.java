@@ -25,12 +25,10 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The judge of drills on the real logs and records of a life. */
-@Tag("simulation")
 class JudgedLifeTest {
   private static final List<Event> EVENTS =
       List.of(

@@ -12,11 +12,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates a few lives. {@code lab drill simulate --lives} runs others. */
-@Tag("simulation")
 class LifeTest {
   private static final List<Long> SEEDS =
       List.of(
