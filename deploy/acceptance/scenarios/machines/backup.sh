@@ -3,6 +3,7 @@
 # Damaged, foreign and stale backups and too few custodians are refused.
 people=$work/people
 new_cards north south west
+cheapen north west
 cp "$nodes/basalt/keys/shares.passphrase" passphrase
 CREDENTIALS_DIRECTORY=$work/credentials says 0 'basalt is in' \
   cs backup amber basalt --custodians "$people/north.enrol,$people/south.enrol,$people/west.enrol" --need 2 --accept-enrolments -o usb

@@ -2,8 +2,9 @@
 # Machines with enrolled cards unlock a key by themselves. The cards that a ceremony made cannot.
 says 3 'agreement key' cs key settings pair --unlock request
 echo 'version = 1, rules = [{ keys = [pair] }, { keys = [pair], purposes = [admin] }]' >rules
+new_cards {amber,cobalt}-{1,2}
+cheapen {amber,cobalt}-{1,2}
 for device in amber cobalt; do
-  new_cards $device-{1,2}
   must cs member add "$work/people"/$device-{1,2}.enrol --device $device --key pair --node agents-$device --rules rules --accept-enrolments
 done
 for machine in {amber,cobalt}-{1,2}; do
