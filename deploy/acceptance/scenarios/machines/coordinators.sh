@@ -6,7 +6,6 @@ must cs node configure coordinator --database-url "$db_url" --database-password-
 eventually has_records
 signs
 must cs node add second third --local --role coordinator --wait "$limit"
-for node in second third; do eventually grep -q 'answers for the ring, at [0-9.:]*$' "$nodes/$node/run/node.log"; done
 must cs lab drill coordinators --kills 1 --clients 2 --seed "$seed" # In both modes, which the key of the scenario 'service' lacks.
 kill_nodes coordinator
 signs

@@ -79,7 +79,7 @@ public final class CoordinatorDrill {
   }
 
   /**
-   * Runs the drill. It spares coordinators that share a process.
+   * Runs the drill.
    *
    * @param clients the number of concurrent requests
    * @throws IOException if a coordinator did not come back, or a client failed for a reason other
@@ -87,14 +87,6 @@ public final class CoordinatorDrill {
    */
   public CoordinatorLosses run(int kills, int clients, Ring.KeySet key, long seed)
       throws IOException, InterruptedException {
-    List<ClientConfig.Coordinator> victims =
-        config.coordinators().stream()
-            .filter(one -> !new NodeProcess(folder.node(one.name())).sharesProcess())
-            .toList();
-    if (victims.isEmpty()) {
-      throw new IOException(
-          "no coordinator has a process of its own: run countersign down, then up without --one-process");
-    }
     ExecutorService threads = Executors.newFixedThreadPool(clients);
     List<Kill> killed = new ArrayList<>();
     try {
@@ -106,7 +98,7 @@ public final class CoordinatorDrill {
       }
       Random random = new Random(seed);
       for (int i = 1; i <= kills; i++) {
-        killed.add(kill(victims, random, i));
+        killed.add(kill(random, i));
       }
       over = true;
       for (Future<Boolean> one : running) {
@@ -169,10 +161,10 @@ public final class CoordinatorDrill {
     requests.forget(spec);
   }
 
-  private Kill kill(List<ClientConfig.Coordinator> victims, Random random, int number)
-      throws IOException, InterruptedException {
+  private Kill kill(Random random, int number) throws IOException, InterruptedException {
     TimeUnit.MILLISECONDS.sleep(random.nextInt(MOST_PAUSE_MILLIS));
-    ClientConfig.Coordinator victim = victims.get(random.nextInt(victims.size()));
+    ClientConfig.Coordinator victim =
+        config.coordinators().get(random.nextInt(config.coordinators().size()));
     boolean serving = stateOf(victim).filter(String::isEmpty).isPresent();
     long at = System.nanoTime();
     if (!new NodeProcess(folder.node(victim.name())).kill()) {

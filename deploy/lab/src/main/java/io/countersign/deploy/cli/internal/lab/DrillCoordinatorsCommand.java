@@ -61,7 +61,7 @@ final class DrillCoordinatorsCommand implements Callable<Integer> {
           ExitCode.LOCAL, "--kills must be at least 1 and --clients 1 to " + MOST_CLIENTS);
     }
     RingFolder ring = options.existing();
-
+    SeparateProcesses.require(ring.coordinators());
     try (Session session = Session.open(ring)) {
       if (session.config().coordinators().size() < LEAST_COORDINATORS) {
         throw new CommandFailure(
