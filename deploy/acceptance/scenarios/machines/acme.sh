@@ -57,7 +57,7 @@ must wildcard revoke
 for file in $live/cert.pem "$work/revoked.pem"; do
   soon 0 ': revoked' ocsp_of "$file"
   has said 'Response verify OK'
-  says 2 'certificate revoked' crl_check "$file"
+  soon 2 'certificate revoked' crl_check "$file"
 done
 must crl_check first.pem
 says 1 unauthorized openssl ocsp -issuer "$work/acme-chain.pem" -serial 1 -url "http://$publisher/ocsp/acme"
