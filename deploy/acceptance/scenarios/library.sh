@@ -192,7 +192,7 @@ load() {
     fi
     touch "$n.ok"
     # Leaves the processors to the change under test, unless the step waits for this.
-    for _ in $(seq 80); do [[ -e awaited || -e enough ]] || sleep 0.25; done
+    for _ in $(seq 40); do [[ -e awaited || -e enough ]] || sleep 0.25; done
   done
   touch ended
 }

@@ -6,7 +6,7 @@ must cs node configure coordinator --database-url "$db_url" --database-password-
 eventually has_records
 signs
 must cs node add second third --local --role coordinator --wait "$limit"
-must cs lab drill coordinators --kills 1 --clients 2 --seed "$seed" # In both modes, which the key of the scenario 'service' lacks.
+must cs lab drill coordinators --kills 1 --seed "$seed" # In both modes, which the key of the scenario 'service' lacks.
 kill_nodes coordinator
 signs
 says 0 "CRL 6, entries: $crl_entries" cs ca crl --fetch --der

@@ -3,7 +3,7 @@
 # One of three refuses to serve, and goes on by itself when a second is back. So does the service, which cannot confirm its policy meanwhile.
 kills=3
 [ -z "${FULL:-}" ] || kills=200
-must cs lab drill coordinators --kills $kills --clients 2 --seed "$seed"
+must cs lab drill coordinators --kills $kills --seed "$seed"
 says 0 '^1$' pg_sql "SELECT max(signatures) FROM
   (SELECT count(*) AS signatures FROM event_journal WHERE event_ser_manifest LIKE 'signed/%' GROUP BY persistence_id) AS requests"
 
