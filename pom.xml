@@ -6,7 +6,7 @@
 
   <groupId>io.countersign</groupId>
   <artifactId>countersign</artifactId>
-  <version>0.3.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Countersign</name>
   <description>Threshold multi-step RSA signing: a key that exists nowhere</description>
@@ -571,7 +571,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The built jars against those of the release: RELEASED=CHECKOUT mvn -N -Preleased-api japicmp:cmp. -->
+      <!-- The built jars against those of a release. See deploy/acceptance/release-api.sh. -->
       <id>released-api</id>
       <build>
         <plugins>
@@ -602,7 +602,7 @@
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <excludes>
                   <exclude>*.internal</exclude>
-                  <!-- Package-private in both releases, so no program can name its public nested types. -->
+                  <!-- Package-private in every release, so no program can name its public nested types. -->
                   <exclude>io.countersign.deploy.simulate.Threadless</exclude>
                 </excludes>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
@@ -658,6 +658,24 @@
                     <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/deploy/cli/target/deploy-cli-0.1.0-SNAPSHOT.jar</path></oldVersion>
                     <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/deploy/lab/target/deploy-lab-0.1.0-SNAPSHOT.jar</path></oldVersion>
                     <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.2.0/deploy/target/deploy-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                  </oldVersions>
+                </configuration>
+              </execution>
+              <execution>
+                <id>0.3.0</id>
+                <configuration>
+                  <oldVersions>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/protocol/target/protocol-0.3.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/signing-device/target/signing-device-0.3.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/authorizing-agent/target/authorizing-agent-0.3.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/coordinator/target/coordinator-0.3.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/deploy/client/target/deploy-client-0.3.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/deploy/node/target/deploy-node-0.3.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/deploy/service/target/deploy-service-0.3.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/deploy/admin/target/deploy-admin-0.3.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/deploy/cli/target/deploy-cli-0.3.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/deploy/lab/target/deploy-lab-0.3.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.3.0/deploy/target/deploy-0.3.0-SNAPSHOT.jar</path></oldVersion>
                   </oldVersions>
                 </configuration>
               </execution>
