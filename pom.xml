@@ -48,11 +48,6 @@
     <slf4j.version>2.0.18</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:DoNotCallSuggester:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:CanonicalDuration:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.options>
-    <errorprone.main>-Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true</errorprone.main>
-    <errorprone.tests>-Xep:NullAway:OFF</errorprone.tests>
-    <nullaway.version>0.12.10</nullaway.version>
     <!-- -Dcountersign.ci=true turns every skipped check into a failure. -->
     <countersign.ci>false</countersign.ci>
     <!-- The folder of third-party test data. A relative path starts at the checkout's root. -->
@@ -345,6 +340,19 @@
             </systemPropertyVariables>
           </configuration>
         </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>2.46.1</version>
+          <configuration>
+            <java>
+              <googleJavaFormat>
+                <version>1.28.0</version>
+              </googleJavaFormat>
+              <removeUnusedImports/>
+            </java>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -396,45 +404,10 @@
         <configuration>
           <release>17</release>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
+          <proc>none</proc>
           <!-- Else each kind of concatenation generates code as a node starts. -->
           <compilerArgument>-XDstringConcat=inline</compilerArgument>
-          <!-- Only checks: the profile launcher leaves them out and must get the same classes. -->
-          <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.main}</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
-        <executions>
-          <execution>
-            <!-- Error Prone checks the tests too. NullAway is for what is shipped. -->
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all,-processing,-serial</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.tests}</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -452,45 +425,100 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.46.1</version>
-        <configuration>
-          <java>
-            <googleJavaFormat>
-              <version>1.28.0</version>
-            </googleJavaFormat>
-            <removeUnusedImports/>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- A build that runs no tests does not wait for their lint. -->
-      <id>skip-tests</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-        </property>
-      </activation>
+      <!-- Error Prone, NullAway, javac's warnings and the format of the sources. They only check: the classes are the same without them. -->
+      <id>lint</id>
       <properties>
-        <errorprone.tests>-XepDisableAllChecks</errorprone.tests>
+        <errorprone.version>2.42.0</errorprone.version>
+        <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:DoNotCallSuggester:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:CanonicalDuration:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.options>
+        <nullaway.version>0.12.10</nullaway.version>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Without its list of sources Maven compiles a module again, so what an earlier build compiled is checked too. -->
+                <id>compile-again</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}/maven-status</directory>
+                      <includes>
+                        <include>**/inputFiles.lst</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs>
+                <arg>-Xlint:all,-processing,-serial</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.options} -Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <!-- Error Prone checks the tests too. NullAway is for what is shipped. -->
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>-Xlint:all,-processing,-serial</arg>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.options} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
-      <!-- The build of deploy/bin/countersign: the same jars as from mvn verify, without tests and checks. -->
+      <!-- The build of deploy/bin/countersign: the same jars as from mvn verify, without the tests. -->
       <id>launcher</id>
       <properties>
         <optional.package>none</optional.package>
@@ -500,11 +528,6 @@
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <proc>none</proc>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
-            </configuration>
             <executions>
               <execution>
                 <id>default-testCompile</id>
