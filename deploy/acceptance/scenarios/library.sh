@@ -225,8 +225,8 @@ await_up() {
 }
 none_just_killed() { [ ! -e "$work/killed" ] || [ "$(LD_PRELOAD='' date +%s%3N)" -gt $(($(cat "$work/killed") + 3000)) ]; }
 note_kill() { LD_PRELOAD='' date +%s%3N >"$work/killed"; }
-# kill_nodes, start_nodes, restart_nodes NODE...: in a local ring. A killed node stays down.
-kill_nodes() {
+# stop_nodes, start_nodes NODE...: in a local ring, for a step that only needs a node to be away. It stays down until it is started.
+stop_nodes() {
   local node
   for node; do must cs node kill "$node"; done
   note_kill
@@ -235,18 +235,38 @@ start_nodes() {
   local node
   for node; do must cs node start "$node"; done
 }
+stop_and_start_nodes() {
+  stop_nodes "$@"
+  start_nodes "$@"
+}
+# kill_nodes, restart_nodes NODE...: the same for a step that claims a crash. Each node's own process gets SIGKILL.
+kill_nodes() {
+  local node
+  for node; do
+    ! shares_process "$node" || fail "$node shares a process, so it cannot crash: use own_process or separate before, or stop_nodes"
+  done
+  stop_nodes "$@"
+}
 restart_nodes() {
   kill_nodes "$@"
   start_nodes "$@"
 }
+shares_process() { [ -e "$nodes/$1/run/shared-pid" ]; }
 # own_process NODE...: under 'up --one-process', these still get a process, for steps that send it signals or read its memory.
 own_process() {
   local node
   for node; do mkdir -p "$nodes/$node/run" && touch "$nodes/$node/run/own-process"; done
 }
-# lose NODE: its process and its disk are gone.
+# separate NODE...: those that run in the shared process restart with one of their own.
+separate() {
+  local node
+  own_process "$@"
+  for node; do ! shares_process "$node" || stop_and_start_nodes "$node"; done
+}
+# lose NODE: its process is killed, and its disk is gone.
 lose() {
-  says 0 'held down' cs node kill "$1"
+  kill_nodes "$1"
+  has said 'held down'
   mv "$nodes/$1" lost && rm -r lost
 }
 pid_of() { cut -d' ' -f1 "$nodes/$1/run/pid"; }

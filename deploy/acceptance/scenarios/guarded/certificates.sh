@@ -50,7 +50,7 @@ says 6 '' cs ring take forged
 must cs ring take "$last"
 
 # A device whose records were rolled back does not start.
-kill_nodes cobalt dock coordinator
+stop_nodes cobalt dock coordinator
 mv "$nodes/cobalt/records" records
 says 64 '' timeout "$limit" "$countersign" node run --conf "$nodes/cobalt/node.conf"
 mv records "$nodes/cobalt/records"

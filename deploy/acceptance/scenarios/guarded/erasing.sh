@@ -35,7 +35,7 @@ core "$(pid_of emerald)" erased.core -ex 'handle all nostop noprint pass' -ex 'c
 waiting=$!
 eventually test -e gdb-waits
 for device in cobalt emerald; do eventually is_armed $device; done
-kill_nodes pulse-1 pulse-2
+stop_nodes pulse-1 pulse-2
 eventually is_disarmed cobalt
 core "$cobalt" disarmed.core
 heap "$cobalt" disarmed.hprof

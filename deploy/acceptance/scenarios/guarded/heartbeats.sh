@@ -1,14 +1,14 @@
 # shellcheck shell=bash disable=SC2154
 # Without enough heartbeat sources devices disarm, and they arm again when the sources return. So does a device that was stopped.
 before=$(disarmings "${devices[@]}")
-kill_nodes pulse-1
+stop_nodes pulse-1
 must cs device guard emerald --disarm-after 10s --yes
 eventually more emerald 'needs to hear from now on.*disarmAfterMillis=10000' 0
 sleep 11 # The silence of one source must outlast the limit.
 signs
 [ "$(disarmings "${devices[@]}")" = "$before" ] || fail "one failed source disarmed a device"
 
-kill_nodes pulse-2
+stop_nodes pulse-2
 for device in "${devices[@]}"; do eventually is_disarmed "$device"; done
 waiting=$(document)
 soon 5 '' cs sign "$waiting" --wait 2

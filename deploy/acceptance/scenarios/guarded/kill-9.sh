@@ -14,7 +14,7 @@ turn_to_devices() {
   local node
   run_product coordinator
   await_up "${devices[@]}" ada dora felix
-  kill_nodes dolomite emerald
+  stop_nodes dolomite emerald
   for node in amber amber-server cobalt; do run_test_build $node kill; done
 }
 

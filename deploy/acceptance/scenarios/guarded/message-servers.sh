@@ -15,9 +15,9 @@ tls_key coordinator coordinator.pem
 says 1 alert timeout "$limit" openssl s_client -quiet -connect "$(address amber | tr ' ' :)" -tls1_3 -cert coordinator.pem -key coordinator.pem
 eventually more amber 'is not the message server of amber' 0
 
-kill_nodes dolomite emerald
+stop_nodes dolomite emerald
 for mode in parallel serial; do signs --mode $mode; done
-kill_nodes basalt-server
+stop_nodes basalt-server
 waiting=$(document)
 soon 5 '' cs sign "$waiting" --wait 2
 soon '[12]' 'message server basalt-server: its device answers only through it' cs doctor

@@ -10,7 +10,7 @@ must cs node add sat-3 --local --role satellite --operators ada
 eventually hears sat-3=on
 cp -a "$nodes/sat-1/log" sat-1-before
 own=$(disarmings cobalt) others=$(disarmings amber basalt dolomite)
-kill_nodes sat-3
+stop_nodes sat-3
 eventually hears sat-3=silent
 signs
 says 2 'sat-3: no answer' cs device satellite list --satellite sat-3
@@ -29,7 +29,8 @@ signs
 [ "$(disarmings amber basalt dolomite)" = "$others" ] || fail "another device was disarmed"
 
 # With two more devices gone, too few can sign. A satellite that was killed remembers.
-kill_nodes dolomite emerald sat-1
+stop_nodes dolomite
+kill_nodes emerald sat-1
 waiting=$(document)
 soon 5 '' cs sign "$waiting" --wait 2
 absent "$waiting.sig"

@@ -20,7 +20,7 @@ start_acme
 doctor_finds() { jq -en --arg verdict "$1" --arg text "$2" '[input | .. | objects] | any(.verdict == $verdict and (.text | contains($text)))' <(cs doctor --format json || true); }
 eventually doctor_finds GOOD 'vouch for 3 of 3'
 
-kill_nodes basalt
+stop_nodes basalt
 with_certbot() {
   REQUESTS_CA_BUNDLE=$acme_tls certbot "$@" --server "$directory" --config-dir certbot --work-dir certbot --logs-dir certbot --non-interactive
 }

@@ -39,7 +39,7 @@ must cmp ca.crl second.crl
 for name in one two three; do says 2 'certificate revoked' verify ca.crl $name.pem; done
 
 # Without enough approvals the next CRL waits, and an approver sees its one new entry.
-kill_nodes agents-basalt agents-cobalt
+stop_nodes agents-basalt agents-cobalt
 last=(ca revoke --serial 0a:bc --allow-unknown --der)
 id=$(cs "${last[@]}" --wait 1 2>said) && fail "it was signed without approvals"
 says 0 'newly revoked: serial 0xabc' cs inbox "$id" --card "$nodes/agents-amber/keys/ada.p12" --pin-file "$nodes/agents-amber/keys/ada.pin"

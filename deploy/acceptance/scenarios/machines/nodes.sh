@@ -19,6 +19,7 @@ echo 'version = 1, rules = [{ keys = [main] }]' >rules
 new_card bot
 with_cards bot
 must cs member add "$work/people/bot.enrol" --device amber --key main --node bots --rules rules --accept-enrolments
+own_process bots # From the restart that the next command causes.
 eventually cs node configure bots "${cards[@]}"
 
 # Nodes get new keys, one of them after losing its disk.
@@ -52,4 +53,5 @@ says 0 'destroyed at bots, vault' cs card destroy held
 
 for name in bot held bots vault pulse-1; do must cs member revoke $name --yes; done
 soon 1 'revokes this node.*remove its directory' cs doctor
-for node in bots vault pulse-1; do lose $node; done
+stop_nodes bots vault pulse-1
+for node in bots vault pulse-1; do mv "$nodes/$node" revoked && rm -r revoked; done

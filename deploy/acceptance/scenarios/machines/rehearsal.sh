@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154
 # A rehearsal proves a healthy ring, and names a damaged share and a killed device. Status shows the margin. Devices start with their
 # passphrase in a credential directory and in SoftHSM2, and take part in a refresh.
+separate amber
+await_up amber
 soon 0 'epoch 0, margin 1: key main can lose 1 device' cs status
 soon 0 '^[0-9]* proved$' cs ring rehearse
 has said 'proved  device  cobalt  *swa/' 'proved  machine'
@@ -22,7 +24,7 @@ has said 'proved  device  cobalt'
 says 2 'one more loss and key main cannot sign' cs doctor
 
 says 0 LoadCredential=amber.shares: cs node move-passphrase amber --to-credential "$work/credentials/amber.shares"
-kill_nodes cobalt
+stop_nodes cobalt
 echo 'the PIN of cobalt' >"$work/cobalt.pin"
 echo 'another PIN' >wrong.pin
 new_token cobalt "$(cat "$work/cobalt.pin")"

@@ -20,11 +20,12 @@ has "$nodes/coordinator/run/node.log" "lacked record $latest, and has it from"
 await_up amber basalt cobalt
 eventually cs doctor
 
-kill_nodes cobalt
+stop_nodes cobalt
 cp -a "$nodes/basalt/log" old-log
 signs
 eventually is_witnessed
-kill_nodes basalt
+stop_nodes basalt
+own_process basalt # The next step kills it.
 rm -r "$nodes/basalt/log"
 mv old-log "$nodes/basalt/log"
 says 6 'truncated or rolled back' cs audit verify "$nodes/basalt" --witness "$nodes/coordinator"

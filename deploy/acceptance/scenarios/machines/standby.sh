@@ -1,7 +1,9 @@
 # shellcheck shell=bash disable=SC2154
 # A standby takes over without custodians. A restore that is killed leaves nothing or everything.
+separate amber
 new_card spare
 with_cards spare
+await_up amber
 says 0 'amber is in' cs backup amber --standby "$work/people/spare.enrol" --accept-enrolments -o standby --wait "$limit"
 takeover=(restore standby/* "${cards[@]}" --no-refresh --wait "$limit")
 says 1 'is running here' cs "${takeover[@]}"
@@ -17,10 +19,11 @@ wait $restoring 2>/dev/null || true
 [ ! -e "$nodes/amber" ] || [ -f "$nodes/amber/restored" ] || fail "the killed restore left part of a device"
 says 0 'restored amber' cs "${takeover[@]}"
 absent "$staged"
-kill_nodes cobalt
+stop_nodes cobalt
 signs
 start_nodes cobalt
-eventually is cobalt up
+separate amber
+await_up amber cobalt
 
 # A hot standby follows a refresh with no new record of its own, keeps its last good file, and takes over by itself.
 says 1 'not a hot standby' cs backup restore standby/* "${cards[@]}" --when-down 1
@@ -42,5 +45,5 @@ eventually grep -q 'taking over' watch.log
 wait $watch || fail "$(cat watch.log)"
 has watch.log 'was not taken' 'restored amber'
 must json 'all(.kind != "hot-standby")' cs backup list
-kill_nodes cobalt
+stop_nodes cobalt
 signs

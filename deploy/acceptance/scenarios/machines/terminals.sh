@@ -12,7 +12,7 @@ done
 # People decide at amber and at cobalt, where nobody will. Machines answer at basalt.
 sed -i.machines -E 's/\{ agent = ("[a-z]+"), card = .*\}/{ agent = \1, policy = ask }/' "$nodes"/agents-{amber,cobalt}/node.conf
 sed -i 's/journal = journal/journal = journal, tokens = on/' "$nodes/coordinator/node.conf"
-# From here until the machine is lost, all other nodes share a process.
+# From here until the machine is lost, the nodes share a process, except those that a step kills.
 own_process coordinator
 CREDENTIALS_DIRECTORY=$work/credentials says 0 'ONE PROCESS' cs up --one-process --wait 600
 
@@ -49,7 +49,7 @@ says 3 request:ended terminal alan withdraw "$id"
 
 for name in ada alan anna; do mv $name/$name.* "$nodes/agents-amber/keys/"; done
 for node in agents-amber agents-cobalt; do mv "$nodes/$node"/node.conf{.machines,}; done
-restart_nodes agents-amber agents-cobalt
+stop_and_start_nodes agents-amber agents-cobalt
 
 # A monitor has only an access token and the coordinator's certificate.
 must cs member token create monitor --output monitor.token
