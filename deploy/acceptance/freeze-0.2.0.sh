@@ -2,47 +2,9 @@
 # Freezes one sample of every format that release 0.2.0 added: RELEASES=FOLDER freeze-0.2.0.sh ARCHIVE.tar.gz
 # FOLDER/0.2.0 is a built checkout of the release, which writes everything. Release020SamplesTest opens the archive.
 # Needs jq, node and openssl. The keys in the archive protect nothing.
-archive=$(realpath -m "${1:?name the archive to write}")
-# shellcheck source=deploy/acceptance/lib.sh
-. "$(dirname "$0")/lib.sh"
-release=$(realpath "${RELEASES:?name the folder with the checkouts of the releases}/0.2.0")
-countersign=$release/deploy/bin/countersign
-team=$COUNTERSIGN_HOME/rings/team
-export COUNTERSIGN_RING=team no_proxy='*'
-umask 077
-mkdir -p "$work/files"
-cd "$work/files"
-
-# exits STATUS ARGUMENT...: the release's command exits so. Its output is in $work/said.
-exits() {
-  local got=0
-  "$countersign" "${@:2}" >"$work/said" 2>&1 || got=$?
-  [ "$got" -eq "$1" ] || fail "exit $got, want $1: ${*:2}: $(cat "$work/said")"
-}
-cs() { exits 0 "$@"; }
-# as PERSON STATUS ARGUMENT...: the same with that person's card, on a machine of their own.
-as() {
-  COUNTERSIGN_HOME=$work/$1 COUNTERSIGN_CARD=$1.card COUNTERSIGN_PIN_FILE=$1.pin COUNTERSIGN_CONNECTION=team.connection exits "${@:2}"
-}
-# ask NAME ARGUMENT...: the command waits for people. The request's id goes into NAME.id.
-ask() {
-  exits 4 "${@:2}" --wait 1
-  grep -oE '\b[0-9a-f]{64}\b' "$work/said" | tail -1 >"$1.id"
-}
-# approve NAME PERSON...
-approve() {
-  local person
-  for person in "${@:2}"; do as "$person" 0 approve "$(cat "$1.id")" --yes; done
-}
-documents() {
-  local name
-  for name; do echo "the document $name" >"$name"; done
-}
-new_pin() { echo "the PIN of $1" >"$1.pin"; }
-# certificate NAME SUBJECT OPTION...
-certificate() {
-  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj "$2" -keyout "$1.key" -out "$1.pem" "${@:3}" 2>/dev/null
-}
+version=0.2.0
+# shellcheck source=deploy/acceptance/freeze-library.sh
+. "$(dirname "$0")/freeze-library.sh"
 
 # Machines approve for swa, ca and the service's keys, so most changes need no person. Only people approve for main and locked.
 found_team() {
@@ -217,8 +179,6 @@ unlock() {
   cs sign unlocked --key locked --evidence
 }
 
-# browse NAME STEP...: does with the release's own scripts what that person does in the console.
-browse() { node "$root/deploy/acceptance/freeze-console.mjs" "$work/console" "$console" "$@"; }
 # enrol NAME OPTION...
 enrol() {
   cs agent invite "$@" --node quay
@@ -226,15 +186,10 @@ enrol() {
 }
 
 use_console() {
-  local server person
-  cp -r "$release/authorizing-agent/src/main/resources/io/countersign/agent/console/core" "$work/console"
-  echo '{"type": "module"}' >"$work/console/package.json"
+  local person
   cs agent invite zoe --viewer --node quay --days 30
   grep -o '#/enrol/.*' "$work/said" >zoe.link
-  "$countersign" console --node quay >"$work/console.log" 2>&1 &
-  server=$!
-  until_true 60 grep -q 'http://' "$work/console.log"
-  console=$(grep -om1 'http://[^/ ]*' "$work/console.log")
+  start_console
   enrol uma --device basalt
   cs agent consent uma --propose --key main <uma.consent
   browse uma new-keys
@@ -242,8 +197,7 @@ use_console() {
   cs agent consent vic <vic.consent
   browse vic new-keys
   browse vic wrong-code
-  kill $server
-  wait $server || true
+  stop_console
 }
 
 # A device deletes its resharing journal when the order ends, so the last state before that is kept.
@@ -344,17 +298,5 @@ move_through_versions() {
   rm -r "$COUNTERSIGN_HOME/rings/robots" "$COUNTERSIGN_HOME"/ceremonies/robots-*
 }
 
-pack() {
-  # Process ids and console output are no stored format, and they name folders of the machine that ran this.
-  find "$COUNTERSIGN_HOME" -path '*/run/*' -delete
-  ! grep -rlF -e "$work" -e "$release" "$COUNTERSIGN_HOME" . || fail "these files name a folder of this machine"
-  date +%s >frozen-at
-  tar -cf - -C "$work" --owner=0 --group=0 --numeric-owner --sort=name --hard-dereference home files | gzip -9n >"$archive"
-}
-
-for step in found_team run_service publish_release run_ca hold_keys delegate sign_in_bulk unlock use_console refresh back_up leave_waiting \
-  write_offer move_through_versions pack; do
-  $step </dev/null
-  say "$step is done"
-done
-say "wrote $archive"
+freeze found_team run_service publish_release run_ca hold_keys delegate sign_in_bulk unlock use_console refresh back_up leave_waiting \
+  write_offer move_through_versions

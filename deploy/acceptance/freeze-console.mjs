@@ -1,9 +1,9 @@
-// A person in the web console, for freeze-0.2.0.sh: node freeze-console.mjs CORE URL NAME enrol LINK | new-keys | wrong-code
-// CORE is a copy of the release's console/core. It writes NAME.consent and NAME.totp; the pass phrase is "the pass phrase of NAME".
+// A person in the web console, for freeze-library.sh: node freeze-console.mjs CORE URL NAME enrol LINK | new-keys | wrong-code | request FILE
+// CORE is a copy of the release's console/core. It writes NAME.consent, NAME.totp and FILE.id; the pass phrase is "the pass phrase of NAME".
 import { createHmac } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 
-const [core, url, name, step, link] = process.argv.slice(2);
+const [core, url, name, step, argument] = process.argv.slice(2);
 const { Store } = await import(`${core}/store.js`);
 const { Session } = await import(`${core}/session.js`);
 const { makeKeys, openKeys, signEnrolment, wrapForConsent } = await import(`${core}/keys.js`);
@@ -29,8 +29,13 @@ async function newKeys() {
 
 const signIn = (ahead) => store.call('sign-in', { name, challenge: '', factor: factor(readFileSync(`${name}.totp`, 'utf8').trim(), ahead) });
 
+async function startSession() {
+  const granted = await signIn(1);
+  return Session.start(store, await openKeys(granted.bundle, name, passPhrase), granted);
+}
+
 if (step === 'enrol') {
-  const invitation = link.split('/')[2];
+  const invitation = argument.split('/')[2];
   const { enrolment, bundle } = await newKeys();
   const { consentPhrase, wrapped } = await wrapForConsent(bundle, enrolment);
   const { totpSecret } = await store.call('factor-setup', { token: invitation });
@@ -38,9 +43,14 @@ if (step === 'enrol') {
   writeFileSync(`${name}.consent`, `${consentPhrase}\n`);
   writeFileSync(`${name}.totp`, `${totpSecret}\n`);
 } else if (step === 'new-keys') {
-  const granted = await signIn(1);
-  const session = await Session.start(store, await openKeys(granted.bundle, name, passPhrase), granted);
+  const session = await startSession();
   await session.change('change-key-pair', await newKeys());
+} else if (step === 'request') {
+  const { FORMATS, ownRights, submit } = await import(`${core}/requesting.js`);
+  const session = await startSession();
+  const file = new File([readFileSync(argument)], argument);
+  const { id } = await submit(session, { ...ownRights(session)[0], format: FORMATS.find((one) => one.name === 'sshsig'), file, note: '' }, {});
+  writeFileSync(`${argument}.id`, `${id}\n`);
 } else if (step === 'wrong-code') {
   const refusal = await signIn(100).catch((error) => error);
   if (refusal.code !== 'console:sign-in') throw new Error(`a wrong code was not refused as such: ${refusal}`);

@@ -695,12 +695,14 @@ class Release020SamplesTest {
     Ring.KeySet ca = key(ring, "ca");
     CaDatabase.Crl crl = database.crl(ca).orElseThrow();
 
-    assertThat(database.chain(ca).orElseThrow().certificates()).containsExactly(der("root.pem"));
+    assertThat(database.chain(ca).orElseThrow().certificates())
+        .containsExactly(samples.der("root.pem"));
     assertThat(database.certificates(ca, "", 10).certificates())
         .map(issued -> issued.entry().der())
-        .containsExactlyInAnyOrder(der("root.pem"), der("www.pem"), der("old.pem"));
+        .containsExactlyInAnyOrder(
+            samples.der("root.pem"), samples.der("www.pem"), samples.der("old.pem"));
     assertThat(crl.number()).contains(BigInteger.ONE);
-    assertThat(crl.entry().der()).isEqualTo(der("ca.crl"));
+    assertThat(crl.entry().der()).isEqualTo(samples.der("ca.crl"));
   }
 
   @Test
@@ -818,8 +820,8 @@ class Release020SamplesTest {
     Terminal.Identity identity =
         new Terminal.Identity(
             KeyFactory.getInstance("EC")
-                .generatePrivate(new PKCS8EncodedKeySpec(der("P-1.key").toByteArray())),
-            List.of(Certificates.read(der("P-1.pem"))));
+                .generatePrivate(new PKCS8EncodedKeySpec(samples.der("P-1.key").toByteArray())),
+            List.of(Certificates.read(samples.der("P-1.pem"))));
     Terminal.Grant grant =
         new Terminal(trust, identity, samples.clock()).open(samples.text("pump.delivery"), "pump");
     Path pieces = samples.node("service/service/mirror").resolve(grant.delivery().file());
@@ -911,9 +913,5 @@ class Release020SamplesTest {
         VaultKey vault = ShareVault.vaultKey(in, key, sharing(key), passphrase, Engines.best())) {
       return ShareVault.load(in, key, serial, sharing(key), index, vault);
     }
-  }
-
-  private static Octets der(String pem) throws IOException {
-    return Octets.of(Base64.getMimeDecoder().decode(samples.text(pem).replaceAll("-----.*", "")));
   }
 }

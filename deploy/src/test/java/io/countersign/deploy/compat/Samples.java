@@ -11,6 +11,7 @@ import io.countersign.deploy.node.LogOwners;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.LogMemory;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +78,11 @@ final class Samples implements AutoCloseable {
 
   String text(String name) throws IOException {
     return Files.readString(file(name)).strip();
+  }
+
+  /** Returns the first object in a PEM file. */
+  Octets der(String pem) throws IOException {
+    return Octets.of(Base64.getMimeDecoder().decode(text(pem).split("-----", -1)[2]));
   }
 
   /** Resolves a path that begins with a node's name. */

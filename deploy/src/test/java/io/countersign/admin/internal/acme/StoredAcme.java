@@ -1,0 +1,41 @@
+package io.countersign.admin.internal.acme;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.storage.Storage;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+
+/** Lets the compatibility tests read an ACME server's rows. */
+public final class StoredAcme {
+  private StoredAcme() {}
+
+  /** An order with its account. */
+  public record Placed(
+      List<String> contact,
+      List<String> names,
+      String status,
+      List<String> validators,
+      Octets certificate) {}
+
+  /** Returns the orders of an account, which must also be found by its key. */
+  public static List<Placed> orders(Storage storage, String accountId, Clock clock) {
+    Accounts accounts = new Accounts(storage, Optional.empty(), clock);
+    Account account = accounts.find(accounts.find(accountId).orElseThrow().key()).orElseThrow();
+    Rows<Order> rows = new Rows<>(storage, "order-", Order.class);
+    return account.orders().keySet().stream()
+        .map(id -> rows.find(id).orElseThrow())
+        .map(
+            order ->
+                new Placed(
+                    account.contact(),
+                    order.fixed().names(),
+                    order.status(account, clock.instant()),
+                    order.authorizations().stream()
+                        .flatMap(one -> one.statements().keySet().stream())
+                        .sorted()
+                        .toList(),
+                    order.certificate()))
+        .toList();
+  }
+}
