@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Freezes one sample of everything that release 0.1.0 stores: RELEASES=FOLDER freeze-samples.sh ARCHIVE.tar.gz
-# FOLDER/0.1.0 is a built checkout of the release. The scenario release-0.1.0 and ReleasedSamplesTest open the archive.
-# The keys in it protect nothing. freeze-0.2.0.sh does the same for the formats that the next release added.
+# FOLDER/0.1.0 is a built checkout of the release. The scenario stored and ReleasedSamplesTest open the archive.
+# The keys in it protect nothing. The scripts freeze-VERSION.sh do the same for the formats that later releases added.
 archive=$(realpath -m "${1:?name the archive to write}")
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,10 +1,20 @@
 # shellcheck shell=bash disable=SC2154
 # The release makes all of it.
-use_build "$(release 0.2.0)"
+use_build "$(release "$version")"
 remember 'approvers=ada bo'
 new_cards ada bo cy
 cheapen ada bo
-must cs up --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol" --wait 600
+shape=(--bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol")
+if [ "$version" = 0.2.0 ]; then
+  up=(up)
+  must cs up "${shape[@]}" --wait 600
+else
+  # The update moves nodes of both kinds: with a process of their own, and inside the supervisor.
+  up=(up --one-process)
+  JAVA_TOOL_OPTIONS=$COUNTERSIGN_CLIENT_OPTS must "$LAUNCHER" ring create "${shape[@]}"
+  own_process amber cobalt coordinator
+  must cs "${up[@]}" --wait 600
+fi
 share_connection
 keep_public_key
 
@@ -21,7 +31,7 @@ approved ca issue old.csr --profile server -o "$work/old.pem"
 approved ca revoke "$work/old.pem" --reason key-compromise -o ca.crl
 
 # 'up' adds the service and its policy, and each waits for people.
-has_service() { approve_open && cs up --service --wait 3; }
+has_service() { approve_open && cs "${up[@]}" --service --wait 3; }
 eventually has_service
 unseal
 echo 'Invoice 17: 1200 EUR' >"$work/invoice"
@@ -31,5 +41,10 @@ approved backup amber --custodians ada,bo,cy --need 2 -o "$work/usb"
 approved grant --count 500 --valid 1d
 must cs sign "$work/invoice" --grant --evidence
 
-# This build's client says why the released ring cannot take a note.
-says '[1-9]' 'upgrade first, or leave the note out' "$countersign" sign "$(document)" --note 'Release 2.4' --wait 0
+# This build's client works with the released ring, or says why that cannot take a note.
+noted=("$countersign" sign "$(document)" --note 'Release 2.4' --wait 0)
+if [ "$version" = 0.2.0 ]; then
+  says '[1-9]' 'upgrade first, or leave the note out' "${noted[@]}"
+else
+  says '[45]' 'is accepted' "${noted[@]}"
+fi

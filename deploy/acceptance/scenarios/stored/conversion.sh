@@ -1,6 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # Three people take over from the machines. They approve a signature, a change and a renewal, and manage a local class.
-people=$work/people
 new_cards una vic wen yara clerk
 cheapen una vic yara
 sed '/^ey/s/^\(.\{30\}\)./\1_/' "$people/una.enrol" | head -c 600 >damaged.enrol || true

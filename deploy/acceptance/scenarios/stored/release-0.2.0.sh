@@ -1,13 +1,7 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2034,SC2154
 # The ring that freeze-0.2.0.sh stored starts under this build. Its waiting requests, delegations, locks, CA and service go on.
-thaw 0.2.0
-files=$work/0.2.0/files
-use_ring "$work/0.2.0/home" team
-cp -a "$files/." .
-cp team-main.pem "$public_key"
-cp {ada,bo,cy}.{card,pin} "$people"
-rm -rf "${people:?}"/{ada,bo,cy}
-cp team.connection "$people/ring.connection"
+open_team 0.2.0
+approvers='ada bo'
 must cs up --one-process --service --wait 600
 
 # Ada has approved each of these, and bo has signed as one of two delegates.

@@ -17,6 +17,7 @@ becomes() {
 must cs admin delete-key further --yes
 has_no_further_share() { [ -z "$(find "$nodes" -name 'further-*.share')" ]; }
 eventually has_no_further_share
+separate amber
 start_load
 becomes '3 of amber, basalt, cobalt, dolomite, emerald' add-device dolomite emerald --threshold 3
 if [ -n "${FULL:-}" ]; then
@@ -31,7 +32,7 @@ becomes '2 of hematite, dolomite, emerald' replace-device amber --with hematite
 stop_load
 
 # The replacement signs, and early evidence still verifies.
-kill_nodes dolomite
+stop_nodes dolomite
 signs --evidence
 for signed in "$file" "$work/early"; do must cs verify "$signed" "$signed.sig" --evidence "$signed.evidence"; done
 cs key public main | cmp - "$public_key"

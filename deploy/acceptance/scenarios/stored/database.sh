@@ -1,11 +1,9 @@
 # shellcheck shell=bash disable=SC2154
 # A stored ring on PostgreSQL, with separate message servers and an imported key, goes on where the release left it.
-pg_stop
 thaw 0.1.0
 open_ring database
-# A coordinator serves only if its clock agrees with the database's.
-pg_start
-must pg_sql 'DROP SCHEMA public CASCADE; CREATE SCHEMA public'
+# A coordinator serves only if its clock agrees with the database's, which therefore starts after the thaw.
+use_postgres
 PGPASSWORD=$(cat "$db_password") must psql -q -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$pg_port" -U countersign -f "$files/database.sql" countersign
 sed -i "s|jdbc:postgresql://[^\"]*|$db_url|" "$nodes/coordinator/node.conf"
 cat "$db_password" >"$nodes/coordinator/keys/database.password"

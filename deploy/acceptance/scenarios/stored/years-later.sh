@@ -9,7 +9,7 @@ says 1 'the TLS certificates of .* expired on .*countersign ring renew --all' cs
 says 3 '' cs admin revoke cleo
 
 # Cobalt stands for a node on another machine that is down: its keys cannot be read, and it misses the record.
-kill_nodes cobalt
+stop_nodes cobalt
 mv "$nodes/cobalt/keys" keys
 says 0 'record [0-9]* of ring embedded' cs admin renew --all --wait "$limit"
 renewal=$(newest "$ring"/client/records/*.jws)
@@ -18,7 +18,7 @@ mv keys "$nodes/cobalt/keys"
 start_nodes cobalt
 eventually test -f "$nodes/cobalt/records/${renewal##*/}"
 starts=$(count amber 'node amber is starting')
-kill_nodes amber
+stop_nodes amber
 signs
 lacks said warning
 start_nodes amber

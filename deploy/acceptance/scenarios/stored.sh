@@ -1,0 +1,38 @@
+# shellcheck shell=bash disable=SC2034,SC2154
+# The rings that the releases stored start under this build after a weekend. One of release 0.1.0 is then switched off for three
+# years, reshared, and handed over to people. No release needs to be built.
+steps=(database weekend years-later resharing conversion release-0.2.0 release-0.3.0)
+# shellcheck source=deploy/acceptance/scenarios/unsealing.sh
+. "$scenarios/unsealing.sh"
+people=$work/people
+files=$work/0.1.0/files
+
+# open_team VERSION: that release's ring, with its files in this directory and its people's cards. See freeze-library.sh.
+open_team() {
+  thaw "$1"
+  use_ring "$work/$1/home" team
+  cp -a "$work/$1/files/." .
+  cp team-main.pem "$public_key"
+  rm -rf "$people"
+  mkdir "$people"
+  cp {ada,bo,cy}.{card,pin} "$people"
+  cp team.connection "$people/ring.connection"
+}
+# open_ring NAME: a ring of release 0.1.0. See freeze-samples.sh.
+open_ring() {
+  use_ring "$work/0.1.0/home" "$1"
+  cp "$files/$1-main.pem" "$public_key"
+}
+# returns DOCUMENT: the ring still has the signature that it gave out.
+returns() {
+  must cs download "$(cat "$files/$1.id")" --output "$1.sig" --evidence
+  must cmp "$files/$1.sig" "$1.sig"
+}
+# The waiting request is signed, the cancelled one stays cancelled, and a new document is signed.
+goes_on() {
+  cp "$files/$COUNTERSIGN_RING-waiting" waiting
+  must cs download "$(cat "$files/$COUNTERSIGN_RING-waiting.id")" --output waiting.sig --wait "$limit"
+  verifies waiting
+  says '[1-9]' cancelled cs download "$(cat "$files/$COUNTERSIGN_RING-cancelled.id")" --output cancelled.sig
+  signs
+}
