@@ -54,10 +54,11 @@ soon 0 ': good' ocsp_of $live/cert.pem
 must crl_check $live/cert.pem
 must with_certbot revoke --cert-path $live/cert.pem --key-path $live/privkey.pem --reason keycompromise --no-delete-after-revoke
 must wildcard revoke
+# The published CRL has a revocation no later than OCSP reports it.
 for file in $live/cert.pem "$work/revoked.pem"; do
   soon 0 ': revoked' ocsp_of "$file"
   has said 'Response verify OK'
-  soon 2 'certificate revoked' crl_check "$file"
+  says 2 'certificate revoked' crl_check "$file"
 done
 must crl_check first.pem
 says 1 unauthorized openssl ocsp -issuer "$work/acme-chain.pem" -serial 1 -url "http://$publisher/ocsp/acme"

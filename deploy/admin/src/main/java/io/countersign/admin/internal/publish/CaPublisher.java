@@ -3,6 +3,7 @@ package io.countersign.admin.internal.publish;
 import io.countersign.admin.internal.ca.OcspFolder;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.CrlOptions;
+import io.countersign.client.ca.OcspResponse;
 import io.countersign.client.ca.Revocation;
 import io.countersign.client.ca.RevocationList;
 import io.countersign.client.ca.RevocationReason;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 /**
  * What is published for one CA key. It keeps copies, so that it serves while the ring is away, and
  * never goes back to an earlier CRL. Each of the two updates has a thread of its own, so that OCSP
- * cannot delay a CRL.
+ * cannot delay a CRL. A revocation reaches the published CRL before its OCSP response.
  */
 public final class CaPublisher {
 
@@ -154,9 +155,8 @@ public final class CaPublisher {
     return issuer;
   }
 
-  /** Takes the ring's newest CRL, and has the next one signed when it is due. */
-  void updateCrl() throws IOException, InterruptedException {
-    access.refresh();
+  /** Publishes the ring's newest CRL if it is fit, and returns the CA's certificate. */
+  private synchronized Octets takeNewestCrl() throws IOException, InterruptedException {
     Optional<RevocationList> newest = ca.newestCrl();
     seen = newest;
     Octets issuer = issuer();
@@ -167,7 +167,14 @@ public final class CaPublisher {
     if (newest.isPresent()) {
       publishIfFit(newest.get(), issuer);
     }
-    boolean agreed = newest.map(list -> Octets.of(list.encoded())).equals(encodedCrl);
+    return issuer;
+  }
+
+  /** Takes the ring's newest CRL, and has the next one signed when it is due. */
+  void updateCrl() throws IOException, InterruptedException {
+    access.refresh();
+    Octets issuer = takeNewestCrl();
+    boolean agreed = seen.map(list -> Octets.of(list.encoded())).equals(encodedCrl);
     if (agreed
         && crl.filter(
                 list ->
@@ -209,7 +216,7 @@ public final class CaPublisher {
     return crl.map(RevocationList::entries).orElse(List.of());
   }
 
-  private void publishIfFit(RevocationList next, Octets issuer)
+  private synchronized void publishIfFit(RevocationList next, Octets issuer)
       throws IOException, InterruptedException {
     if (follows(next)
         && IssuerName.of(issuer).isOn(Octets.of(next.encoded()))
@@ -242,7 +249,13 @@ public final class CaPublisher {
             .renew(
                 due,
                 lifetime(Bound.MAX_OCSP_VALIDITY, OCSP_LIFETIME),
-                (batch, pending, sink) -> ocspRequest.run(batch, sink));
+                (batch, pending, sink) ->
+                    ocspRequest.run(
+                        batch,
+                        signed -> {
+                          publishCrlFor(signed);
+                          sink.accept(signed);
+                        }));
     result
         .written()
         .forEach(
@@ -250,6 +263,14 @@ public final class CaPublisher {
               queue.signed(one.serial());
               metrics.count("ocsp-signed");
             });
+  }
+
+  /** The ring may have revoked a certificate since the last update of the CRL. */
+  private void publishCrlFor(List<OcspResponse> signed) throws IOException, InterruptedException {
+    if (signed.stream()
+        .anyMatch(one -> one.revoked() && crl.flatMap(list -> list.find(one.serial())).isEmpty())) {
+      Octets unused = takeNewestCrl();
+    }
   }
 
   private Duration lifetime(Bound bound, Duration otherwise) {
