@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -28,14 +29,26 @@ final class MissedCoordinator {
   private final RecordFolder records;
   private int checksBehind;
 
+  /** Naming an absent record's file takes dozens of look-ups, so it is done once for a record. */
+  private Path nextFile;
+
+  private long named;
+
   MissedCoordinator(Ring ring, RecordFolder records) {
     this.ring = ring;
     this.records = records;
+    this.named = ring.sequence() + 1;
+    this.nextFile = records.file(named);
   }
 
   /** Returns why the node must restart, if it must. */
   Optional<String> check() {
-    checksBehind = Files.exists(records.file(ring.sequence() + 1)) ? checksBehind + 1 : 0;
+    long next = ring.sequence() + 1;
+    if (next != named) {
+      named = next;
+      nextFile = records.file(next);
+    }
+    checksBehind = Files.exists(nextFile) ? checksBehind + 1 : 0;
     if (checksBehind < PATIENCE) {
       return Optional.empty();
     }
