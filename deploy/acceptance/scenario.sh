@@ -1,21 +1,23 @@
 #!/usr/bin/env bash
 # Runs an end-to-end scenario: the steps that scenarios/NAME.sh lists, in order, until one fails. It prints each step's time.
 #
-#   scenario.sh NAME [--until STEP] [--keep DIRECTORY [--from STEP | --clean]]
+#   scenario.sh NAME [--until STEP | --only STEP,...] [--keep DIRECTORY [--from STEP | --clean]]
 #
+# --only skips all other steps, so name those that make the ring and its keys too. .ci/areas has lists that work.
 # --keep works in that directory and leaves the ring running. --from continues there, and --clean stops the ring and deletes it.
 # COLD=1 starts a process for every command, as a user does. FULL=1 raises the counts.
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/scenarios/library.sh"
 
-usage() { fail "$1. Usage: scenario.sh NAME [--until STEP] [--keep DIRECTORY [--from STEP | --clean]]"; }
+usage() { fail "$1. Usage: scenario.sh NAME [--until STEP | --only STEP,...] [--keep DIRECTORY [--from STEP | --clean]]"; }
 
-scenario=${1:-} first='' last='' kept='' clean=''
+scenario=${1:-} first='' last='' only='' kept='' clean=''
 [[ -f $scenarios/$scenario.sh && -d $scenarios/$scenario ]] || usage "name one of: $(cd "$scenarios" && echo */ | tr -d /)"
 shift
 while [ $# -gt 0 ]; do
   case $1 in
     --until) last=${2:?name a step} && shift ;;
+    --only) only=${2:?name steps} && only=${only//,/ } && shift ;;
     --from) first=${2:?name a step} && shift ;;
     --keep) kept=$(realpath -m "${2:?name a directory}") && shift ;;
     --clean) clean=yes ;;
@@ -36,7 +38,7 @@ steps=()
 after_step() { :; }
 # shellcheck source=/dev/null
 . "$scenarios/$scenario.sh"
-for step in $first $last; do
+for step in $first $last $only; do
   [[ " ${steps[*]} " == *" $step "* ]] || usage "$scenario has no step $step, but: ${steps[*]}"
 done
 
@@ -82,6 +84,7 @@ passed=0
 for step in "${steps[@]}"; do
   [ -z "$first" ] || [ "$step" = "$first" ] || continue
   first='' began=$SECONDS
+  [[ -z $only || " $only " == *" $step "* ]] || continue
   echo "-- $scenario/$step"
   # In a condition, the step would ignore the failures of its commands.
   set +e

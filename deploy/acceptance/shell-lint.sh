@@ -1,0 +1,8 @@
+#!/usr/bin/env bash
+# The shell scripts that are newer than release 0.1.0 pass shellcheck.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+first_release=456115fda4a497a67e6cdfad5161c1788b0467f8
+git diff --name-only --no-renames --diff-filter=A -z $first_release -- '*.sh' |
+  xargs -0 shellcheck -x --source-path=SCRIPTDIR .ci/run .ci/install deploy/src/dist/client/countersign
+echo "ok: shellcheck"
