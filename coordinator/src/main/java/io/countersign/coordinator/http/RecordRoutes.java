@@ -62,11 +62,11 @@ final class RecordRoutes {
     this.disk = disk;
   }
 
-  Route routes(HttpRequest request) {
+  Route routes(HttpRequest request, String requester) {
     return concat(
         pathEnd(() -> onPost(() -> take(request))),
         path("progress", () -> onGet(() -> progress(asker).thenApply(Routes::ok))),
-        path(segment(), sequence -> onGet(() -> show(sequence))));
+        path(segment(), sequence -> onGet(() -> showTo(request, requester, sequence))));
   }
 
   static CompletionStage<RecordProgress> progress(Asker asker) {
@@ -102,6 +102,24 @@ final class RecordRoutes {
    */
   static HttpResponse formats(Map<String, Integer> nodes, Map<String, String> builds) {
     return Routes.ok(new FormatsView(Versions.RECORDS, nodes, RunningBuild.hash(), builds));
+  }
+
+  /**
+   * The call may wait while a record takes effect, and that record may revoke its caller or replace
+   * the caller's keys. Such a caller does not get it.
+   */
+  private CompletionStage<HttpResponse> showTo(
+      HttpRequest request, String requester, String sequence) {
+    return show(sequence)
+        .thenApply(
+            answer -> {
+              if (TokenRoutes.bearerToken(request).isPresent()) {
+                ClientIdentity.requireRequester(requester, setup.ring());
+              } else {
+                String unused = ClientIdentity.requester(request, setup.ring());
+              }
+              return answer;
+            });
   }
 
   /** Returns a configuration record. Number 0 is not served: clients have it and pin its hash. */

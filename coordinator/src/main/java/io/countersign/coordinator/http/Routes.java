@@ -298,7 +298,7 @@ final class Routes {
     return concat(
         pathPrefix("requests", () -> requests.routes(request, requester)),
         pathPrefix("inbox", () -> inbox.routes(request, Optional.empty())),
-        pathPrefix("records", () -> records.routes(request)),
+        pathPrefix("records", () -> records.routes(request, requester)),
         pathPrefix("attachments", () -> attachments.routes(request, requester)),
         pathPrefix("tokens", () -> tokens.routes(request, requester)),
         pathPrefix(

@@ -99,17 +99,26 @@ class RecordsApiTest {
 
   @Test
   void waitsForARecordThatIsStoredAndAboutToBeApplied() throws Exception {
+    assertThat(json(askWhileItIsApplied(operator)).path("record").asText()).isEqualTo(first);
+  }
+
+  @Test
+  void refusesWhoWaitedForTheRecordThatRevokesThem() throws Exception {
+    assertProblem(askWhileItIsApplied(client(TestRing.VISITOR)), 403, "not-a-requester");
+  }
+
+  /** Asks for the first record once it is stored, and applies it while the call waits. */
+  private HttpResponse<String> askWhileItIsApplied(HttpClient client) throws Exception {
     Ring.Next next = ring.next(first);
     records.keep(next);
     int reads = records.reads.get();
-    var answer = new FutureTask<>(() -> get(operator, "/v1/records/1"));
+    var answer = new FutureTask<>(() -> get(client, "/v1/records/1"));
     new Thread(answer).start();
     while (records.reads.get() == reads && !answer.isDone()) {
       Thread.sleep(1);
     }
     ring.take(next);
-
-    assertThat(json(answer.get()).path("record").asText()).isEqualTo(first);
+    return answer.get();
   }
 
   @Test
