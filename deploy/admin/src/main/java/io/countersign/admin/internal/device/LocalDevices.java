@@ -8,6 +8,7 @@ import io.countersign.admin.internal.host.NodeSettings;
 import io.countersign.admin.internal.join.Installer;
 import io.countersign.admin.internal.join.Welcome;
 import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.admin.internal.party.LocalAddresses;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.admin.internal.session.Session;
@@ -17,7 +18,6 @@ import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.deploy.local.internal.PartyFiles;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Name;
@@ -126,7 +126,7 @@ final class LocalDevices {
       throws IOException {
     Newcomer newcomer = Newcomer.of(home, name);
     if (!newcomer.exists() || newcomer.request().role() != role) {
-      List<Endpoint> free = PartyFiles.freeAddresses(2);
+      List<Endpoint> free = LocalAddresses.free(2, ring, home);
       newcomer.create(role, free.get(0).toString(), guarded ? free.get(1).toString() : "", now);
     }
     return newcomer.request();

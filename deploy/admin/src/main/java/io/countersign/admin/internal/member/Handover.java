@@ -10,11 +10,11 @@ import io.countersign.admin.internal.join.Welcome;
 import io.countersign.admin.internal.join.WelcomeFile;
 import io.countersign.admin.internal.join.WordsCheck;
 import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.admin.internal.party.LocalAddresses;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.local.internal.PartyFiles;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
@@ -73,7 +73,7 @@ public record Handover(boolean isLocal, WordsCheck words, Optional<WelcomeFile.C
       return new JoinRequest(JoinRequest.VERSION, entry, "");
     }
     if (!newcomer.exists() || newcomer.request().role() != role) {
-      List<Endpoint> free = PartyFiles.freeAddresses(2);
+      List<Endpoint> free = LocalAddresses.free(2, ring, home);
       newcomer.create(
           role,
           role == Role.REQUESTER ? "" : free.get(0).toString(),

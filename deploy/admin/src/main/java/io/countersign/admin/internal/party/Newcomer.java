@@ -40,7 +40,12 @@ public record Newcomer(Path path) {
           Reason.LOCAL,
           "a name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'");
     }
-    return new Newcomer(home.resolve("joining").resolve(name));
+    return new Newcomer(folderIn(home).resolve(name));
+  }
+
+  /** Returns the directory that holds all newcomers of a home. */
+  static Path folderIn(Path home) {
+    return home.resolve("joining");
   }
 
   public boolean exists() {

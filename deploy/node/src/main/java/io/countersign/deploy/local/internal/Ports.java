@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -22,13 +23,19 @@ public final class Ports {
    * @throws IOException if there are too few free ports
    */
   public static List<Integer> free(int count, RandomGenerator random) throws IOException {
+    return free(count, random, port -> false);
+  }
+
+  /** As {@link #free(int, RandomGenerator)}, but passes over the reserved ports. */
+  public static List<Integer> free(int count, RandomGenerator random, IntPredicate reserved)
+      throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     int range = LAST - FIRST + 1;
     int start = random.nextInt(range);
     List<Integer> free = new ArrayList<>();
     for (int i = 0; i < range && free.size() < count; i++) {
       int port = FIRST + (start + i) % range;
-      if (isFree(loopback, port)) {
+      if (!reserved.test(port) && isFree(loopback, port)) {
         free.add(port);
       }
     }
