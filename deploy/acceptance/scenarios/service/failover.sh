@@ -8,6 +8,7 @@ says 0 '^1$' pg_sql "SELECT max(signatures) FROM
   (SELECT count(*) AS signatures FROM event_journal WHERE event_ser_manifest LIKE 'signed/%' GROUP BY persistence_id) AS requests"
 
 serving() { pg_sql 'SELECT coordinator FROM countersign_lease'; }
+eventually can_fail_over
 first=$(serving)
 kill_nodes "$first"
 signs
@@ -17,8 +18,12 @@ call local:demo sign pipeline customers artifact invoice
 
 second=$(serving)
 kill_nodes "$second"
+# The last one takes over if it has not yet missed the second, and then serves until it has been alone for 25 seconds.
+last_coordinator=$(printf '%s\n' coordinator-{1,2,3} | grep -vx -e "$first" -e "$second")
+soon 0 'sees 1 of 3' role_of "$last_coordinator"
 waiting=$(document)
 soon '[1-9]' '1 of 3 coordinators' cs sign "$waiting" --wait 1
+absent "$waiting.sig"
 cp "$nodes/service/node.conf" before.conf
 echo 'service.policy.confirm-within = 5s' >>"$nodes/service/node.conf"
 eventually health '(.ready | not) and (.reason | test("confirmed its policy"))'
