@@ -14,9 +14,9 @@ service.keys.engines = [ { name = hsm, kind = pkcs11, library = "$softhsm", toke
 service.audit.syslog { host = 127.0.0.1, port = ${collector#*:}, tls = false }
 END
 
-kill_nodes amber
+stop_nodes amber
 own_process service
-restart_nodes service
+stop_and_start_nodes service
 eventually health '.state == "sealed" and .policy == 2'
 operate unseal
 eventually health '.state == "unsealing" and .request != "" and (.reason | test("amber"))'

@@ -12,8 +12,14 @@ unseals() {
   must cs service user add demo --config "$nodes/$node/node.conf" --password-file password --force
   logon local:demo "$(cat password)"
 }
+# A new node starts in the shared process, and needs one of its own to be lost.
+gets_a_process() {
+  eventually health '.policy == 1'
+  separate $node
+}
 
-must "$countersign" node add $node --local --role service --domain shared --key main --yes
+must cs node add $node --local --role service --domain shared --key main --yes
+gets_a_process
 unseals
 opens local:demo "$work/shared.jwe"
 encrypts local:demo second.jwe
@@ -37,13 +43,14 @@ says 0 'nothing to move' cs service archive-log archive --config "$nodes/$node/n
 
 lose $node
 with_cards north south
-must "$countersign" restore usb/* "${cards[@]}"
+must cs restore usb/* "${cards[@]}"
+gets_a_process
 unseals
 says 0 "$(header fourth.jwe kid)" cs service key rotate invoices --node $node --format json
 for output in imported.jwe fourth.jwe; do opens local:demo $output; done
 
 lose $node
-must "$countersign" node replace $node --local --yes
+must cs node replace $node --local --yes
 unseals
 for output in fourth.jwe second.jwe; do opens local:demo $output; done
 call local:demo decrypt billing archive invoice imported.jwe 422
@@ -60,19 +67,19 @@ says 0 'before version 2 are retired' cs service key rotate-root --domain shared
 opens local:demo fourth.jwe
 
 must cs member revoke $node --yes
-kill_nodes $node
+stop_nodes $node
 
 # The backup of a replaced and revoked service still gives its store, and the next service the imported key.
 says 3 'backup restore --store-only' cs backup restore usb/* "${cards[@]}"
 must cs backup restore usb/* --store-only rescued "${cards[@]}"
 node=crypto-4
-must "$countersign" node add $node --local --role service --domain shared --key main --yes
+must cs node add $node --local --role service --domain shared --key main --yes
 eventually health '.policy == 1'
-kill_nodes $node
+stop_nodes $node
 rm -r "$nodes/$node/service/store"
 mv rescued "$nodes/$node/service/store"
 start_nodes $node
 unseals
 for output in imported.jwe fifth.jwe; do opens local:demo $output; done
 must cs member revoke $node --yes
-kill_nodes $node
+stop_nodes $node

@@ -24,7 +24,7 @@ rm files/leaving
 
 url=$(url_of service)
 cp "$nodes/service/service/tls.pem" service.pem
-must "$countersign" key add releases --purpose licence --yes
+must cs key add releases --purpose licence --yes
 says 1 "leaves the package" cs release leaving.tar --product pump --version 1.0 --until 2d
 absent leaving.tar.bundle.pending
 must cs release pump.tar --product pump --version 1.0 --until 2d -o pump.bundle

@@ -3,7 +3,7 @@
 # One is revoked, and the Java client fails over to the other. Last, the first domain moves to the database, and retires a version.
 begin_as_demo
 mv local:demo other-domain
-must "$countersign" node add crypto-1 crypto-2 --local --role service --domain shared --key main \
+must cs node add crypto-1 crypto-2 --local --role service --domain shared --key main \
   --database-url "$db_url" --database-password-file "$db_password" --yes
 requester=$(grep -o -m1 '"ring:[^"]*"' "$ring/policy.conf")
 sed -e 's/^domain = main/domain = shared/' -e "s/\"local:archive\"/$requester/" \
@@ -43,7 +43,8 @@ must cs 'do' decrypt "${invoices[@]}" first.jwe -o certified --service "$(url_of
 must cmp certified invoice
 must cs member revoke crypto-2 --yes
 cp two.jwe "$work/shared.jwe"
-for node in crypto-1 crypto-2; do lose $node; done
+stop_nodes crypto-1 crypto-2
+rm -r "$nodes"/crypto-[12]
 
 # The current key of 'invoices' is imported and the token's key is random, so only a copy of the store gives them.
 node=service

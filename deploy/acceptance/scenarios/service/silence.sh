@@ -4,7 +4,7 @@
 segment=$(newest "$nodes"/service/log/log-*.jsonl)
 cp "$segment" shorter
 begin_as_demo
-kill_nodes pulse-1
+stop_nodes pulse-1
 eventually health '.state == "sealed" and (.reason | test("heartbeats"))'
 refused 503 sealed /v1/do -H @local:demo --data @call.json
 says 1 'crypto service service: sealed.*heartbeats' cs doctor
