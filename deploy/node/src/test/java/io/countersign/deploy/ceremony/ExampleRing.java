@@ -15,7 +15,7 @@ public final class ExampleRing {
   }
 
   static Path file(String name) {
-    Path here = FOLDER.resolve(name);
-    return Files.exists(here) ? here : Path.of("deploy").resolve(here);
+    Path here = Path.of("..").resolve(FOLDER).resolve(name);
+    return Files.exists(here) ? here : Path.of("deploy").resolve(FOLDER).resolve(name);
   }
 }
