@@ -415,7 +415,13 @@
         <version>3.5.4</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
+          <!-- The console gets each module's count and, from FailureTraces, each failure. The rest is in target/surefire-reports. -->
+          <statelessTestsetInfoReporter>
+            <disable>true</disable>
+          </statelessTestsetInfoReporter>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
+            <countersign.traces>true</countersign.traces>
             <countersign.ci>${countersign.ci}</countersign.ci>
             <countersign.external>${countersign.external}</countersign.external>
             <!-- Akka's default of 3 s lets a slow machine fail a correct test. -->
