@@ -69,7 +69,7 @@ public final class NewParty implements SeatParty {
       Path fresh = making.resolveSibling(making.getFileName() + ".new");
       Destruction.ofTree(fresh);
       Path keys = PrivateFiles.folder(fresh.resolve("keys"));
-      makeKeys(plan, seat, keys, random);
+      makeKeys(plan, seat, keys, brought(making), random);
       takeBrought(brought(making), keys);
       PrivateFiles.sync(keys);
       PrivateFiles.move(fresh, making);
@@ -102,8 +102,8 @@ public final class NewParty implements SeatParty {
     }
   }
 
-  private static void makeKeys(Plan plan, Plan.Seat seat, Path keys, SecureRandom random)
-      throws IOException {
+  private static void makeKeys(
+      Plan plan, Plan.Seat seat, Path keys, Path brought, SecureRandom random) throws IOException {
     Instant from = Instant.ofEpochSecond(plan.issued());
     Duration validity = Duration.ofSeconds(plan.notAfter() - plan.issued());
     List<String> hosts =
@@ -112,7 +112,8 @@ public final class NewParty implements SeatParty {
     if (seat.kind() == Role.DEVICE) {
       Arrays.fill(secret(keys.resolve("shares.passphrase"), random), '\0');
     }
-    List<Plan.Agent> agents = plan.agentsAt(seat.name());
+    List<Plan.Agent> agents =
+        plan.agentsAt(seat.name()).stream().filter(agent -> !hasCard(brought, agent)).toList();
     List<KeyPair> pairs =
         agents.parallelStream().map(agent -> RsaKeys.generate(CARD_BITS)).toList();
     for (int i = 0; i < pairs.size(); i++) {
@@ -121,6 +122,11 @@ public final class NewParty implements SeatParty {
       Card.create(keys.resolve(agent + ".p12"), agent, pin, pairs.get(i));
       Arrays.fill(pin, '\0');
     }
+  }
+
+  private static boolean hasCard(Path brought, Plan.Agent agent) {
+    return Files.exists(brought.resolve(agent.name() + ".p12"))
+        && Files.exists(brought.resolve(agent.name() + ".pin"));
   }
 
   /** Generates a passphrase and writes it to a file. The caller wipes the result. */
