@@ -1,6 +1,10 @@
 package io.countersign.protocol.testing;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -9,22 +13,23 @@ import java.security.spec.RSAPrivateCrtKeySpec;
 import java.security.spec.RSAPublicKeySpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Fast, insecure RSA-2048 keys for approvers' cards. The keys share primes, so anyone can factor
- * them, but a hundred take only a second to generate.
+ * them. The first eight thousand come from stored primes and need no search.
  */
-final class InsecureCards {
+public final class InsecureCards {
   private static final BigInteger E = BigInteger.valueOf(65537);
   private static final SecureRandom RANDOM = new SecureRandom();
-  private static final List<BigInteger> PRIMES = new ArrayList<>();
+  private static final List<BigInteger> PRIMES = stored();
   private static int first;
   private static int second;
 
   private InsecureCards() {}
 
   /** A key that no call returned before. */
-  static synchronized KeyPair next() {
+  public static synchronized KeyPair next() {
     first++;
     if (first >= second) {
       second++;
@@ -34,6 +39,17 @@ final class InsecureCards {
       PRIMES.add(prime());
     }
     return key(PRIMES.get(first), PRIMES.get(second));
+  }
+
+  private static List<BigInteger> stored() {
+    try (InputStream in = InsecureCards.class.getResourceAsStream("insecure-primes.txt")) {
+      return new String(in.readAllBytes(), StandardCharsets.US_ASCII)
+          .lines()
+          .map(hex -> new BigInteger(hex, 16))
+          .collect(Collectors.toCollection(ArrayList::new));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static BigInteger prime() {

@@ -9,10 +9,10 @@ import io.countersign.protocol.engine.Ci;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
-import io.countersign.protocol.engine.RsaKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.ed25519.Sodium;
+import io.countersign.protocol.testing.InsecureCards;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -246,7 +246,7 @@ final class Fixture {
 
   static String card(String agent) {
     return CARDS.computeIfAbsent(
-        agent, a -> HexFormat.of().formatHex(RsaKeys.generate(2048).getPublic().getEncoded()));
+        agent, a -> HexFormat.of().formatHex(InsecureCards.next().getPublic().getEncoded()));
   }
 
   static SeatSetup setup(Plan plan, String name, Optional<SeatSecrets> secrets) {

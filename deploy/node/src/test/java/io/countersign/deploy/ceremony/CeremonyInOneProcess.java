@@ -40,12 +40,27 @@ final class CeremonyInOneProcess {
   /** Like {@link #make(Path, Plan)}, with the card of the temporary administrator. */
   static Optional<Fault> make(Path home, Plan plan, Optional<Jws.Signer> card)
       throws IOException, InterruptedException {
+    return make(home, plan, card, /* bringCards= */ true);
+  }
+
+  private static Optional<Fault> make(
+      Path home, Plan plan, Optional<Jws.Signer> card, boolean bringCards)
+      throws IOException, InterruptedException {
     InetSocketAddress any = new InetSocketAddress("127.0.0.1", 0);
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
     try (TableRun table =
         TableRun.begin(plan, card, folder, any, roster -> {}, line -> {}, Clock.systemUTC())) {
+      if (bringCards) {
+        BroughtCards.give(folder, plan);
+      }
       return join(home, plan, table.port());
     }
+  }
+
+  /** Like {@link #make(Path, Plan)}, but the ceremony generates the agents' cards. */
+  static Optional<Fault> makeWithNewCards(Path home, Plan plan)
+      throws IOException, InterruptedException {
+    return make(home, plan, Optional.empty(), /* bringCards= */ false);
   }
 
   /** Takes all seats at a table that has begun the ceremony in the same home directory. */

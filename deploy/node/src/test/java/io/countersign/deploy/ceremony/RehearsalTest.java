@@ -64,7 +64,15 @@ class RehearsalTest {
 
   @Test
   void everySetOfDevicesSignsInEachModeAndEveryCardApproves() throws Exception {
-    RingTrial.Report trial = run(ring -> {}).trial();
+    RingTrial.Report trial =
+        rehearsal
+            .run(
+                plan.orElseThrow(),
+                (home, same) -> {
+                  places.add(home);
+                  return CeremonyInOneProcess.makeWithNewCards(home, same);
+                })
+            .trial();
 
     assertThat(trial.problems()).isEmpty();
     assertThat(trial.signed())

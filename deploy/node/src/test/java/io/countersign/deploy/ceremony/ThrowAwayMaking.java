@@ -63,6 +63,7 @@ public final class ThrowAwayMaking {
   private ParticipantGroup seats(Path home, Board empty, int port) {
     Plan plan = empty.plan();
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
+    BroughtCards.give(folder, plan);
     SecureRandom random = new SecureRandom();
     Dealing here =
         (lead, task) ->

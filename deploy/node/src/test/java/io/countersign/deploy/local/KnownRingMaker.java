@@ -5,9 +5,9 @@ import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
-import io.countersign.protocol.engine.RsaKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.testing.InsecureCards;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.DealtShare;
@@ -142,7 +142,7 @@ public final class KnownRingMaker {
   }
 
   private RingRecord.AgentEntry agent(String name, String device) {
-    KeyPair card = RsaKeys.generate(2048);
+    KeyPair card = InsecureCards.next();
     cards.put(name, text(card.getPrivate().getEncoded()));
     return new RingRecord.AgentEntry(
         name,

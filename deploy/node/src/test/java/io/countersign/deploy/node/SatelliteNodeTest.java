@@ -13,7 +13,6 @@ import io.countersign.deploy.guard.SatelliteNode;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.device.SatelliteSetup;
-import io.countersign.protocol.engine.RsaKeys;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -22,6 +21,7 @@ import io.countersign.protocol.guard.SatelliteAsker;
 import io.countersign.protocol.guard.SatelliteOrder;
 import io.countersign.protocol.guard.SatelliteReceipt;
 import io.countersign.protocol.guard.SignedSatelliteOrder;
+import io.countersign.protocol.testing.InsecureCards;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.io.Closeable;
 import java.io.IOException;
@@ -159,7 +159,7 @@ class SatelliteNodeTest {
   @Test
   void whatNobodyOfTheRingSignedGetsNoAnswer() throws Exception {
     SignedSatelliteOrder good = signed("off", CLOCK.millis());
-    PrivateKey stolen = RsaKeys.generate(2048).getPrivate();
+    PrivateKey stolen = InsecureCards.next().getPrivate();
     SignedSatelliteOrder forged =
         SignedSatelliteOrder.byCard(
             order("off", CLOCK.millis() + 1), good.jws().keyId(), octets -> rs256(stolen, octets));
