@@ -101,7 +101,7 @@ final class TestCertificates {
   }
 
   private static KeyStore empty() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
+    KeyStore store = KeyStore.getInstance("JKS"); // PKCS#12 stretches even an empty password.
     store.load(null, NO_PASSWORD);
     return store;
   }

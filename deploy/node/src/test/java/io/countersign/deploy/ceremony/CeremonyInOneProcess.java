@@ -88,7 +88,7 @@ final class CeremonyInOneProcess {
             clock,
             Duration.ofMinutes(1),
             SOFTWARE,
-            ScryptCost.DEFAULT)) {
+            new ScryptCost(14, 8, 1))) {
       return seats.run(plan.seats(), new Endpoint("127.0.0.1", port));
     }
   }
