@@ -83,9 +83,13 @@ class RingCreateTest {
     Files.writeString(target.record(), "a record");
     List<String> words =
         new ArrayList<>(List.of("ring", "create", "--home", home.toString(), "--ring", "test"));
-    assertThat(CountersignCommand.commandLine().execute(words.toArray(String[]::new))).isEqualTo(1);
+    assertThat(
+            CountersignCommand.commandLine("ring", "create").execute(words.toArray(String[]::new)))
+        .isEqualTo(1);
     words.add("--if-missing");
-    assertThat(CountersignCommand.commandLine().execute(words.toArray(String[]::new))).isZero();
+    assertThat(
+            CountersignCommand.commandLine("ring", "create").execute(words.toArray(String[]::new)))
+        .isZero();
   }
 
   private Process create(String... more) throws IOException {

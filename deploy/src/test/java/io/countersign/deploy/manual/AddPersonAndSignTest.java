@@ -188,7 +188,7 @@ class AddPersonAndSignTest {
   }
 
   private static int sign(String file, String wait, String option) {
-    return CountersignCommand.commandLine()
+    return CountersignCommand.commandLine("sign", file)
         .execute("sign", file, wait, option, "--home=" + home, "--ring=team");
   }
 

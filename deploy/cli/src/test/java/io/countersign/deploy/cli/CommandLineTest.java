@@ -50,6 +50,6 @@ class CommandLineTest {
   }
 
   private static int run(String... words) {
-    return CountersignCommand.commandLine().execute(words);
+    return CountersignCommand.commandLine(words).execute(words);
   }
 }

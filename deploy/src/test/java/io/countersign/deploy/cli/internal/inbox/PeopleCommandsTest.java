@@ -248,6 +248,7 @@ class PeopleCommandsTest {
   private static int run(String... words) {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--home", home.toString(), "--ring", "people"));
-    return CountersignCommand.commandLine().execute(all.toArray(String[]::new));
+    String[] line = all.toArray(String[]::new);
+    return CountersignCommand.commandLine(line).execute(line);
   }
 }

@@ -312,7 +312,8 @@ class AuditVerifyTest {
   private static int run(String... words) {
     List<String> all = new ArrayList<>(List.of("audit", "verify"));
     all.addAll(List.of(words));
-    return CountersignCommand.commandLine().execute(all.toArray(String[]::new));
+    String[] line = all.toArray(String[]::new);
+    return CountersignCommand.commandLine(line).execute(line);
   }
 
   private static LogReport report(LogAudit.Finding finding) {

@@ -282,7 +282,8 @@ class AuditWitnessTest {
         new ArrayList<>(List.of("audit", "verify", log.toString(), "--record", record.toString()));
     all.addAll(List.of("--pin", RING.pin().hex()));
     all.addAll(List.of(words));
-    return CountersignCommand.commandLine().execute(all.toArray(String[]::new));
+    String[] line = all.toArray(String[]::new);
+    return CountersignCommand.commandLine(line).execute(line);
   }
 
   private static LogReport report(LogAudit.Finding finding) {

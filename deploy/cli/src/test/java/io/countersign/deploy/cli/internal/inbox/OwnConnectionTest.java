@@ -532,7 +532,7 @@ class OwnConnectionTest {
   }
 
   private int run(String... words) {
-    return run(CountersignCommand.commandLine(), words);
+    return run(CountersignCommand.commandLine(words), words);
   }
 
   private int run(CommandLine command, String... words) {

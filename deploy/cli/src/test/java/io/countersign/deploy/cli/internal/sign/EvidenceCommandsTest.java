@@ -64,7 +64,7 @@ class EvidenceCommandsTest {
   }
 
   private static int run(String... words) {
-    return CountersignCommand.commandLine().execute(words);
+    return CountersignCommand.commandLine(words).execute(words);
   }
 
   private static EvidenceFile with(
