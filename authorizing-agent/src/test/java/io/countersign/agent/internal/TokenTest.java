@@ -67,6 +67,7 @@ class TokenTest {
     run(
         folder,
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-XX:TieredStopAtLevel=1",
         "-cp",
         System.getProperty("java.class.path"),
         OnToken.class.getName(),

@@ -29,7 +29,7 @@ class MainProcessTest {
   void aClosedPipeEndsACommandQuietly() throws Exception {
     // The command starts when its input ends, and by then its output has no reader.
     ProcessBuilder builder = new ProcessBuilder("sh", "-c", "read -r go; exec \"$@\"", "sh");
-    builder.command().addAll(JavaCommand.self(128, PRINTING));
+    builder.command().addAll(JavaCommand.brief(128, PRINTING));
     Process process = builder.start();
     process.getInputStream().close();
     process.getOutputStream().close();
@@ -42,7 +42,7 @@ class MainProcessTest {
   @EnabledOnOs(OS.LINUX)
   void aFullDiskIsAnError() throws Exception {
     Process process =
-        new ProcessBuilder(JavaCommand.self(128, PRINTING))
+        new ProcessBuilder(JavaCommand.brief(128, PRINTING))
             .redirectOutput(new File("/dev/full"))
             .start();
 
@@ -52,7 +52,7 @@ class MainProcessTest {
 
   @Test
   void theDefaultLocaleDoesNotChooseTheDigits() throws Exception {
-    List<String> command = JavaCommand.self(128, PRINTING);
+    List<String> command = JavaCommand.brief(128, PRINTING);
     command.addAll(1, List.of("-Duser.language=ar", "-Duser.country=EG"));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 
@@ -77,7 +77,7 @@ class MainProcessTest {
         Files.writeString(
             folder.resolve("key"), PublicKeyFile.pem("PUBLIC KEY", pair.getPublic().getEncoded()));
     List<String> command =
-        JavaCommand.self(
+        JavaCommand.brief(
             128,
             List.of(
                 "verify", file.toString(), signature.toString(), "--public-key", key.toString()));

@@ -75,6 +75,7 @@ class FallbackTest {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add("-XX:TieredStopAtLevel=1");
     command.addAll(List.of(options));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), probe.getName()));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
