@@ -3,6 +3,7 @@ package io.countersign.coordinator;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.Behavior;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -39,7 +40,7 @@ class StructureTest {
 
   @Test
   void everyActorIsInAPackageThatIsChecked() {
-    assertThat(CLASSES.stream().filter(c -> c.isAssignableTo(akka.actor.typed.Behavior.class)))
+    assertThat(CLASSES.stream().filter(c -> Behavior.class.isAssignableFrom(c.reflect())))
         .isNotEmpty()
         .allMatch(actor -> ACTOR_PACKAGES.contains(actor.getPackageName()));
   }

@@ -5,7 +5,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -17,7 +16,9 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -54,13 +55,8 @@ class ArchitectureTest {
           "deploy");
 
   private static final JavaClasses CLASSES =
-      ArchConfiguration.withThreadLocalScope(
-          configuration -> {
-            // The rules need only the names of the libraries' classes.
-            configuration.setResolveMissingDependenciesFromClassPath(false);
-            return new ClassFileImporter()
-                .importPaths(MODULES.stream().map(ArchitectureTest::classesOf).toList());
-          });
+      new ClassFileImporter()
+          .importPaths(MODULES.stream().map(ArchitectureTest::classesOf).toList());
 
   private static Path classesOf(String module) {
     return Path.of("..").resolve(module).resolve("target").resolve("classes");
@@ -240,7 +236,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("akka..", "scala..", "java.sql..", DEVICE, AGENT, COORDINATOR)
-        .check(new ClassFileImporter().importPath(classesOf("deploy/client")));
+        .check(CLASSES.that(inModule("deploy/client")));
   }
 
   @Test
@@ -267,14 +263,20 @@ class ArchitectureTest {
   /** The launchers leave the lab off the class path, so nothing else may need it. */
   @Test
   void nothingDependsOnTheLab() {
-    DescribedPredicate<JavaClass> inLab =
-        DescribedPredicate.describe(
-            "are in the lab",
-            type ->
-                Files.exists(
-                    classesOf("deploy/lab").resolve(type.getName().replace('.', '/') + ".class")));
+    DescribedPredicate<JavaClass> inLab = inModule("deploy/lab");
     assertThat(CLASSES.that(inLab)).isNotEmpty();
     check(noClasses().that(DescribedPredicate.not(inLab)).should().dependOnClassesThat(inLab));
+  }
+
+  private static DescribedPredicate<JavaClass> inModule(String module) {
+    Map<String, Boolean> known = new HashMap<>();
+    return DescribedPredicate.describe(
+        "are in " + module,
+        type ->
+            known.computeIfAbsent(
+                type.getName(),
+                name ->
+                    Files.exists(classesOf(module).resolve(name.replace('.', '/') + ".class"))));
   }
 
   /** Groups packages by the name that the function gives them; an empty name leaves one out. */

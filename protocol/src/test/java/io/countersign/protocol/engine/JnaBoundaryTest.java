@@ -3,7 +3,6 @@ package io.countersign.protocol.engine;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -12,14 +11,9 @@ import org.junit.jupiter.api.Test;
 /** Checks that only one package calls native code. */
 class JnaBoundaryTest {
   private static final JavaClasses CLASSES =
-      ArchConfiguration.withThreadLocalScope(
-          configuration -> {
-            // The rules need only the names of the libraries' classes.
-            configuration.setResolveMissingDependenciesFromClassPath(false);
-            return new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("io.countersign");
-          });
+      new ClassFileImporter()
+          .withImportOption(new ImportOption.DoNotIncludeTests())
+          .importPackages("io.countersign");
 
   @Test
   void onlyTheEngineAndSodiumKnowJnaAndConscrypt() {
