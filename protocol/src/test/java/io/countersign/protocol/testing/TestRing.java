@@ -79,6 +79,10 @@ public final class TestRing {
   public static final String VISITOR = "visitor";
 
   private final Ring ring;
+
+  /** Stays at record 0. */
+  private final Ring first;
+
   private final String text;
   private final Map<String, IdentitySigner> identities;
   private final Map<String, AgreementKey> agreements;
@@ -88,6 +92,7 @@ public final class TestRing {
 
   private TestRing(
       Ring ring,
+      Ring first,
       String text,
       Map<String, IdentitySigner> identities,
       Map<String, AgreementKey> agreements,
@@ -95,6 +100,7 @@ public final class TestRing {
       Map<String, Dealing> dealings,
       Map<String, TestCertificates.Issued> certificates) {
     this.ring = ring;
+    this.first = first;
     this.text = text;
     this.identities = identities;
     this.agreements = agreements;
@@ -196,7 +202,8 @@ public final class TestRing {
     Map<String, Dealing> others = new HashMap<>(dealings);
     others.put(MAIN, dealing);
     Ring unchecked = UncheckedRing.with(ring, MAIN, dealing.records());
-    return new TestRing(unchecked, text, identities, agreements, cards, others, certificates);
+    return new TestRing(
+        unchecked, first, text, identities, agreements, cards, others, certificates);
   }
 
   public Ring ring() {
@@ -208,12 +215,13 @@ public final class TestRing {
    * later records.
    */
   public Ring freshRing() {
-    return Ring.pinned(text, pin());
+    return first.snapshot();
   }
 
   /** Returns the same parties and keys with a {@link #freshRing}, without dealing again. */
   public TestRing copy() {
-    return new TestRing(freshRing(), text, identities, agreements, cards, dealings, certificates);
+    return new TestRing(
+        freshRing(), first, text, identities, agreements, cards, dealings, certificates);
   }
 
   /** The change as the ring's next record, signed by the swa key. */
@@ -495,8 +503,10 @@ public final class TestRing {
               keys,
               List.of());
       Jws jws = Jws.sign("RS256", RingRecord.TYPE, Ring.serial(swaPublic), Json.write(record), swa);
+      Ring first = Ring.pinned(jws.text(), jws.payloadSha256());
       return new TestRing(
-          Ring.pinned(jws.text(), jws.payloadSha256()),
+          first.snapshot(),
+          first,
           jws.text(),
           identities,
           agreements,
