@@ -55,8 +55,9 @@ record Extremes(int most, byte[] sample) implements Iterable<byte[]> {
 
   private byte[] repeated(byte[] unit, int after) {
     byte[] all = Arrays.copyOf(Arrays.copyOf(sample, after), most);
-    for (int at = after; at < most; at++) {
-      all[at] = unit[(at - after) % unit.length];
+    for (int at = after, next = 0; at < most; at++) {
+      all[at] = unit[next++];
+      next = next == unit.length ? 0 : next;
     }
     return all;
   }

@@ -38,6 +38,11 @@ final class Archives {
     return new Entry(name, 0644, target);
   }
 
+  /** GNU tar's header with the name of the next entry. */
+  static Entry longName(String name) {
+    return new Entry("././@LongLink", 0160644, name + "\0");
+  }
+
   static byte[] tar(Entry... entries) throws IOException {
     return tar(TarArchiveOutputStream.LONGFILE_POSIX, entries);
   }
@@ -54,6 +59,7 @@ final class Archives {
               case 02 -> TarConstants.LF_CHR;
               case 04 -> TarConstants.LF_DIR;
               case 012 -> TarConstants.LF_SYMLINK;
+              case 016 -> TarConstants.LF_GNUTYPE_LONGNAME;
               default -> TarConstants.LF_NORMAL;
             };
         TarArchiveEntry header = new TarArchiveEntry(entry.name(), type, true);

@@ -280,8 +280,8 @@ class UnpackerTest {
     bothRefuse("limit of 8 entries", file("d/".repeat(8) + "f", "x"));
     bothRefuse("more than 255 bytes", file("n".repeat(256), "x"));
     bothRefuse("more than 1024 bytes", file("d/".repeat(512) + "f", "x"));
-    // With a POSIX header, writing so long a name takes quadratic time.
-    byte[] longName = tar(TarArchiveOutputStream.LONGFILE_GNU, file("n".repeat(70_000), "x"));
+    // The library takes quadratic time to write so long a name itself.
+    byte[] longName = tar(Archives.longName("n".repeat(70_000)), file("n", "x"));
     refuses("headers exceed the limit", gzip(longName));
   }
 
