@@ -12,11 +12,11 @@ import io.countersign.admin.internal.host.NodeSettings;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.member.Handover;
 import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.admin.internal.party.LocalAddresses;
 import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.local.LocalRing;
-import io.countersign.deploy.local.internal.PartyFiles;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
@@ -147,7 +147,7 @@ public final class ConsoleNodes {
   /** Gives a node a console on loopback, which it serves from its next start. */
   public Node switchOn(String node) throws IOException {
     ConfigFile file = new ConfigFile(here.node(node).config());
-    int port = PartyFiles.freeAddresses(1).get(0).port();
+    int port = LocalAddresses.free(1, named(node).ring(), here.home()).get(0).port();
     ConsoleSettings.at("https://localhost:" + port).applyTo(file, here.listener());
     file.save();
     return named(node);

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.host;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.party.LocalAddresses;
 import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.client.internal.Deadline;
@@ -11,7 +12,6 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.deploy.local.internal.PartyFiles;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -126,7 +126,7 @@ public final class HeldKeyNodes {
               .formatted(node.name(), node.name()));
     }
     ConfigFile file = new ConfigFile(here.node(node.name()).config());
-    NodeSettings.putHeldKeys(file, PartyFiles.freeAddresses(1).get(0));
+    NodeSettings.putHeldKeys(file, LocalAddresses.free(1, node.ring(), here.home()).get(0));
     file.save();
     here.listener().progress(node.name() + " restarts, to serve held keys");
     here.restart(node.name());

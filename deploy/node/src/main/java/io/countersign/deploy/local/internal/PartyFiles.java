@@ -153,11 +153,4 @@ public final class PartyFiles {
             .mapToLong(guard -> guard.disarmAfterMillis() / 5)
             .reduce(1000, Math::min));
   }
-
-  /** Returns free loopback addresses, for a node of a local ring. */
-  public static List<Endpoint> freeAddresses(int count) throws IOException {
-    return Ports.free(count, new SecureRandom()).stream()
-        .map(port -> new Endpoint("127.0.0.1", port))
-        .toList();
-  }
 }
