@@ -276,13 +276,6 @@ entries() { cat "$nodes/$1"/log/log-*.jsonl; }
 fingerprint() { sed -n 's/^record .*sha256 = "\([0-9a-f]*\)".*/\1/p' "$nodes/${1:-amber}/node.conf"; }
 share_hashes() { find "$nodes/.." -name '*.share' -exec sha256sum {} + | cut -d' ' -f1 | sort; }
 processes_of_ring() { pgrep -f -- "$COUNTERSIGN_HOME/" || true; }
-# Coordinators that start together may each form a cluster. All but one then restart, to join the other's.
-is_one_cluster() {
-  local log
-  for log in "$nodes"/coordinator-*/run/node.log; do
-    grep -E 'Starting up|forming new cluster|Welcome from' "$log" | tail -n 1
-  done | grep -c 'Welcome from' | grep -qx 2
-}
 stop_ring() {
   must cs down
   none "processes are left" processes_of_ring

@@ -5,6 +5,14 @@ old=$(release 0.1.0)
 use_postgres
 JAVA_TOOL_OPTIONS=$COUNTERSIGN_CLIENT_OPTS must "$old" up --wait 600 --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --coordinators 3 \
   --database-url "$db_url" --database-password-file "$db_password"
+# Coordinators that start together may each form a cluster. All but one then restart, to join the other's.
+# Its founder may restart later, and join too.
+is_one_cluster() {
+  local log
+  for log in "$nodes"/coordinator-*/run/node.log; do
+    grep -E 'Starting up|forming new cluster|Welcome from' "$log" | tail -n 1
+  done | grep -c 'Welcome from' | grep -qx '[23]'
+}
 eventually is_one_cluster
 "$old" key public main >"$public_key"
 
