@@ -11,6 +11,7 @@ import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.ShareFileException;
+import io.countersign.protocol.engine.internal.Vaults;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.text.Causes;
@@ -96,8 +97,11 @@ final class SharesAndCardsCheck {
             missed.add(key.name());
             continue;
           }
-          ShareVault.vaultKey(device.shares(), key.name(), record, passphrase, Engines.best())
-              .close();
+          // Each derivation is a run of scrypt, and a device usually has one vault for all shares.
+          if (held.isEmpty() || !Vaults.hasOnlyOne(device.shares())) {
+            ShareVault.vaultKey(device.shares(), key.name(), record, passphrase, Engines.best())
+                .close();
+          }
           String share = key.name() + "/" + record.family().label();
           if (!ShareVault.has(device.shares(), key.name(), record)) {
             return Diagnosis.wrong(
