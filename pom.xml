@@ -48,8 +48,6 @@
     <slf4j.version>2.0.18</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <!-- -Dcountersign.ci=true turns every skipped check into a failure. -->
-    <countersign.ci>false</countersign.ci>
     <!-- The folder of third-party test data. A relative path starts at the checkout's root. -->
     <countersign.external>../shared/external</countersign.external>
     <!-- Phases of steps that the program can run without. The profile launcher unbinds them: a plugin that is only skipped is still downloaded. -->
@@ -330,17 +328,6 @@
           <version>3.1.4</version>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
-          <configuration>
-            <trimStackTrace>false</trimStackTrace>
-            <systemPropertyVariables>
-              <countersign.ci>${countersign.ci}</countersign.ci>
-            </systemPropertyVariables>
-          </configuration>
-        </plugin>
-        <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>2.46.1</version>
@@ -420,9 +407,10 @@
             <disable>true</disable>
           </statelessTestsetInfoReporter>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <!-- The default order depends on the file system. -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <countersign.traces>true</countersign.traces>
-            <countersign.ci>${countersign.ci}</countersign.ci>
             <countersign.external>${countersign.external}</countersign.external>
             <!-- Akka's default of 3 s lets a slow machine fail a correct test. -->
             <akka.actor.testkit.typed.single-expect-default>60s</akka.actor.testkit.typed.single-expect-default>

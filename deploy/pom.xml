@@ -66,8 +66,10 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Nothing is built beside this module: its tests have both cores. -->
-          <forkCount>2</forkCount>
+          <!-- Nothing is built beside this module: its tests have both cores, and some wait for processes. -->
+          <forkCount>3</forkCount>
+          <!-- The longest tests are in manual and ring. -->
+          <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
       <plugin>

@@ -49,8 +49,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Nothing is built beside this module: its tests have both cores. -->
-          <forkCount>2</forkCount>
+          <!-- Nothing is built beside this module: its tests have both cores, and some wait for processes. -->
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
       <plugin>

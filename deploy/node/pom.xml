@@ -108,7 +108,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Nothing is built beside this module: its tests have both cores, and many wait for a cluster. -->
-          <forkCount>3</forkCount>
+          <forkCount>4</forkCount>
         </configuration>
       </plugin>
       <plugin>
