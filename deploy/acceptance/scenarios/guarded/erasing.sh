@@ -10,7 +10,10 @@ must cs device guard emerald --erase-after 20s --yes
 must cs device guard cobalt --disarm-after 15s --yes
 eventually more emerald 'needs to hear from now on.*eraseAfterMillis=20000' 0
 kill_nodes emerald
+# A running device keeps replacing its mark, which would fail the copy.
+kill -STOP "$(pid_of cobalt)"
 for device in emerald cobalt; do cp -a "$nodes/$device" $device-before; done
+kill -CONT "$(pid_of cobalt)"
 cp -a "$nodes/emerald" unguarded
 sed -i '/^  guard {/,/^  }/d' unguarded/node.conf
 says 64 '' timeout "$limit" "$countersign" node run --conf "$PWD/unguarded/node.conf"

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -86,11 +88,7 @@ public final class SecretScan {
     Arrays.stream(kinds.split(",", -1)).map(Kind::valueOf).forEach(wanted::add);
     long start = System.nanoTime();
     for (String target : targets) {
-      try (Stream<Path> inside = Files.walk(Path.of(target))) {
-        for (Path file : inside.filter(SecretScan::isFile).sorted().toList()) {
-          scan(file);
-        }
-      }
+      scanAll(Path.of(target));
     }
     System.out.printf(
         "   looked for %d secrets (%d pieces) in %d files, %d MB, %d ms; found: %s%n",
@@ -105,8 +103,24 @@ public final class SecretScan {
         : wanted.stream().noneMatch(found::contains);
   }
 
-  private static boolean isFile(Path file) {
-    return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+  private void scanAll(Path path) throws IOException {
+    BasicFileAttributes kind =
+        Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    if (kind.isRegularFile()) {
+      scan(path);
+    } else if (kind.isDirectory()) {
+      List<Path> entries;
+      try (Stream<Path> inside = Files.list(path)) {
+        entries = inside.sorted().toList();
+      }
+      for (Path entry : entries) {
+        try {
+          scanAll(entry);
+        } catch (NoSuchFileException renamed) {
+          // Running nodes write temporary files, and rename them.
+        }
+      }
+    }
   }
 
   private void scan(Path file) throws IOException {
