@@ -43,6 +43,7 @@ public final class KeyServer implements AutoCloseable {
   private final Histories histories;
   private final Rollover rollover;
   private final Derivation derivation;
+  private final EarlierKeys earlierKeys;
   private final KeyCache cache;
   private final Engines engines;
   private final Map<String, Label> prefetched = new ConcurrentHashMap<>();
@@ -75,6 +76,7 @@ public final class KeyServer implements AutoCloseable {
             new SealedRows(storage, roots.current(), roots::accepted, domain, KEYS), clock);
     rollover = new Rollover(histories, roots, domain, audit, clock);
     derivation = new Derivation(roots.first(), domain).under(roots.current());
+    earlierKeys = new EarlierKeys(roots, derivation, rows(EarlierKeys.OWNER));
     cache = new KeyCache(settings.cacheSize(), clock);
     this.engines = new Engines(engines, enrolled, cache, rollover::unwrap, clock);
   }
@@ -200,17 +202,23 @@ public final class KeyServer implements AutoCloseable {
    * Derives a version that {@link #find} does not find, if the UID is that of a derived key.
    *
    * @param label with the mechanism that the version serves
+   * @param retiredRoot says if a retired root key may give the version. It is told if data named
+   *     the version before that key was retired
    */
-  public Optional<KeyHandle> recover(Label label, String uid, String caller) {
+  public Optional<KeyHandle> recover(
+      Label label, String uid, String caller, Predicate<Boolean> retiredRoot) {
     requireOpen();
     if (!KeyInfo.labelOf(uid).equals(Optional.of(label.name()))) {
       return Optional.empty();
     }
     Optional<Derivation> earlier =
-        roots.accepted().stream()
-            .map(derivation::under)
-            .filter(one -> one.derives(label, uid))
-            .findFirst();
+        earlierKeys
+            .accept(label, uid)
+            .or(
+                () ->
+                    earlierKeys
+                        .retired(label, uid)
+                        .filter(unused -> retiredRoot.test(earlierKeys.wasSeen(uid))));
     if (earlier.isEmpty() && !derivation.derives(label, uid)) {
       return Optional.empty();
     }
@@ -221,6 +229,18 @@ public final class KeyServer implements AutoCloseable {
             .map(from -> rollover.unstored(from, label, number))
             .orElseGet(() -> rollover.recover(label, number, caller));
     return Optional.of(handle(label, histories.recent(label), version, caller));
+  }
+
+  /** Returns true if only a retired root key derives a UID of this label. */
+  public boolean isOfRetiredRoot(Label label, String uid) {
+    requireOpen();
+    return earlierKeys.retired(label, uid).isPresent();
+  }
+
+  /** Returns the UIDs of earlier root keys that data has named, and that no label has. */
+  public List<String> seenEarlierKeys() {
+    requireOpen();
+    return earlierKeys.seen();
   }
 
   /** Returns true if a service of this domain made a UID. Those of release 0.2.0 do not show it. */

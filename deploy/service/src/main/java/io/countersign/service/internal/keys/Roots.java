@@ -79,6 +79,10 @@ public final class Roots implements AutoCloseable {
         : versions.subList(Math.min(minVersion.getAsInt(), version()) - 1, version() - 1);
   }
 
+  List<MasterKey> retired() {
+    return versions.subList(0, Math.min(minVersion.getAsInt(), version()) - 1);
+  }
+
   /**
    * Returns the versions whose rows are sealed again. A restored store may be under a retired one.
    */

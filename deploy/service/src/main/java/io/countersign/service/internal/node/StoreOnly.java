@@ -73,6 +73,7 @@ public final class StoreOnly {
     }
     List<String> names = new ArrayList<>(derivedRoot ? List.of() : List.of("root key"));
     keys.storeOnly().forEach(key -> names.add(key.uid()));
+    names.addAll(keys.seenEarlierKeys());
     keys.rows(Catalogue.OWNER).list("").forEach(row -> names.add("release data " + row.name()));
     if (!listed(folder).equals(Optional.of(names))) {
       write(folder.resolve(LIST), names);

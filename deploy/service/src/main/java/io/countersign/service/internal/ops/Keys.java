@@ -66,13 +66,42 @@ final class Keys {
     KeyHandle handle =
         server
             .find(stored, header.kid(), caller)
-            .or(() -> server.recover(former, header.kid(), caller))
-            .orElseThrow(() -> missing(call, header));
+            .or(
+                () ->
+                    server.recover(
+                        former, header.kid(), caller, seen -> allowsRetiredRoot(label, seen)))
+            .orElseThrow(
+                () ->
+                    server.isOfRetiredRoot(former, header.kid())
+                        ? retiredRoot(call, label, header)
+                        : missing(call, header));
     if (!handle.mechanism().equals(header.mechanism().toString())) {
       throw new Rejected("the key has another mechanism");
     }
     call.used(handle.uid(), header.mechanism());
     return new Version(handle, header.mechanism());
+  }
+
+  private static boolean allowsRetiredRoot(Label label, boolean seen) {
+    return switch (label.retiredRoots()) {
+      case NONE -> false;
+      case SEEN -> seen;
+      case ALL -> true;
+    };
+  }
+
+  private static ServiceException retiredRoot(Call call, Label label, Header header) {
+    call.rejected(new Rejected("the key is of a retired root key"));
+    return new ServiceException(
+        422,
+        "key-missing",
+        "the data names the key %s, which only a retired root key gives: keep the data, and %s"
+            .formatted(
+                header.kid(),
+                label.mechanism().kind() == Mechanism.Kind.ENCRYPTION
+                    ? "set 'retired-roots = all' for the label %s in the policy until it is rewrapped"
+                        .formatted(label.name())
+                    : "restore a backup of the store that has the key, or sign the data again"));
   }
 
   /**

@@ -157,10 +157,36 @@ final class Definitions {
     boolean importable = block.flag("importable", false);
     int minVersion = minVersion(block);
     Duration rotateAfter = rotateAfter(block, current, importable);
+    RetiredRoots retiredRoots = retiredRoots(block, current);
     block.close();
     return current.map(
         one ->
-            new Label(name, one, former, cache, exportable, importable, minVersion, rotateAfter));
+            new Label(
+                name,
+                one,
+                former,
+                cache,
+                exportable,
+                importable,
+                minVersion,
+                rotateAfter,
+                retiredRoots));
+  }
+
+  private static RetiredRoots retiredRoots(Block block, Optional<Mechanism> mechanism) {
+    String key = "retired-roots";
+    RetiredRoots chosen =
+        block
+            .text(key)
+            .flatMap(word -> block.constant(key, word, RetiredRoots.values()))
+            .orElse(RetiredRoots.SEEN);
+    if (chosen == RetiredRoots.ALL
+        && mechanism.filter(one -> one.kind() != Mechanism.Kind.ENCRYPTION).isPresent()) {
+      block.problem(
+          key,
+          key + " = all would accept signatures that a stolen root key made: use seen or none");
+    }
+    return chosen;
   }
 
   private static int minVersion(Block block) {

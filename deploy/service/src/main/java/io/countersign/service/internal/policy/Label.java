@@ -14,6 +14,7 @@ import java.util.Set;
  * @param importable true if a security officer may put in a key, which becomes current
  * @param minVersion versions below it are retired: kept, but not used
  * @param rotateAfter the age at which the current version is replaced; zero for never
+ * @param retiredRoots the keys that retired root keys still give
  */
 public record Label(
     String name,
@@ -23,7 +24,8 @@ public record Label(
     boolean exportable,
     boolean importable,
     int minVersion,
-    Duration rotateAfter) {
+    Duration rotateAfter,
+    RetiredRoots retiredRoots) {
   public Label {
     formerMechanisms = Set.copyOf(formerMechanisms);
   }

@@ -84,7 +84,7 @@ class RootRolloverTest {
       String old = fill(lost);
       storage.put(
           "state/link/keys", 0, lost.get("state/link/keys").orElseThrow().value().toByteArray());
-      assertThat(keys.recover(LABEL, old, "")).map(KeyHandle::uid).contains(old);
+      assertThat(keys.recover(LABEL, old, "", seen -> false)).map(KeyHandle::uid).contains(old);
       assertThat(keys.current(LABEL, "").uid()).isNotEqualTo(old);
       assertThat(keys.rows("link").get("keys")).isPresent();
 
@@ -92,8 +92,23 @@ class RootRolloverTest {
       askedForEarlier = false;
       assertThat(storage.delete("root/before-2", 1)).isTrue();
       rotated(storage, event -> {}).close();
-      assertThat(keys.recover(LABEL, old, "")).isEmpty();
+      assertThat(keys.recover(LABEL, old, "", seen -> false)).isEmpty();
       assertThatThrownBy(() -> keys.rows("link").get("keys")).isInstanceOf(KeyException.class);
+    }
+  }
+
+  @Test
+  void aKeyThatDataNamedBeforeTheRetirementIsNotedInTheStore() {
+    String old = fill(new MemoryStorage());
+    try (Storage storage = Storage.files(folder.resolve("store"))) {
+      try (KeyServer keys = rotated(storage, event -> {})) {
+        assertThat(keys.recover(LABEL, old, "", seen -> false)).isPresent();
+      }
+      minVersion = 2;
+      try (KeyServer keys = rotated(storage, event -> {})) {
+        assertThat(keys.seenEarlierKeys()).containsExactly(old);
+        assertThat(keys.recover(LABEL, old, "", seen -> seen)).map(KeyHandle::uid).contains(old);
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.service.internal.keys.KeyServer;
+import io.countersign.service.internal.keys.Roots;
 import io.countersign.service.internal.keys.TestKeys;
 import io.countersign.service.internal.policy.Caller;
 import io.countersign.service.internal.policy.Operation;
@@ -20,7 +21,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Random;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Operations over keys in memory and a mock ring, with a policy that a test can replace. */
@@ -49,6 +52,25 @@ final class Bench implements AutoCloseable {
   void loseTheStore() {
     keys.close();
     keys = TestKeys.open();
+    operations = at(Instant.EPOCH);
+  }
+
+  /** Goes on with an empty store, after a rotation of the root key. */
+  void loseTheStoreAndRotateTheRoot(IntSupplier minRootVersion) {
+    keys.close();
+    keys =
+        KeyServer.open(
+            new Roots(
+                List.of(TestKeys.root(), new byte[32]),
+                minRootVersion,
+                /* askedForEarlier= */ true),
+            TestKeys.DOMAIN,
+            new MemoryStorage(),
+            TestKeys.SETTINGS,
+            TestKeys.SETTINGS.openEngines(),
+            engine -> true,
+            event -> {},
+            Clock.systemUTC());
     operations = at(Instant.EPOCH);
   }
 

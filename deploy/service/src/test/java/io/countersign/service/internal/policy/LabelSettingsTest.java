@@ -29,6 +29,8 @@ class LabelSettingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
+        "ES256, retired-roots = all | would accept signatures",
+        "A256GCM, retired-roots = some | unknown retired-roots",
         "ES256, min-version = 0 | from 1 to 1000",
         "ES256, min-version = 1001 | from 1 to 1000",
         "ES256, min-version = 1.5 | from 1 to 1000",
