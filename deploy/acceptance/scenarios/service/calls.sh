@@ -13,6 +13,7 @@ jq -r .data body | base64 -d >"$work/first.jwe"
 opens local:demo "$work/first.jwe"
 refused 401 no-token /v1/do --data @call.json
 refused 400 bad-request /v1/do -H @local:demo --data "$(jq '.key = "invoices"' call.json)"
+refused 400 bad-request /v1/do -H @local:demo --data "$(jq 'del(.data)' call.json)"
 refused 403 denied /v1/do -H @local:demo --data "$(jq '.from = "archive" | .to = "billing"' call.json)"
 head -c 5000000 /dev/urandom >backup
 call local:demo encrypt billing archive backup backup

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,13 @@ record DoRequest(Sentence sentence, Input input, List<Input> items) {
       List.of("op", "from", "to", "type", "context", "size", "wait");
   private static final List<String> IN_BODY =
       List.of("op", "from", "to", "type", "data", "context", "signature", "size", "wait", "items");
+  private static final Set<Operation> PROTECTING =
+      Set.of(Operation.ENCRYPT, Operation.SIGN, Operation.MAC);
   private static final List<String> IN_ITEM = List.of("data", "context", "signature", "size");
+
+  /** Stands for an absent field, which only its identity tells from an empty one. */
+  private static final byte[] NO_DATA = new byte[0];
+
   private static final int MAX_ITEMS = 250;
 
   /** Every context of this size fits into a query, so raw calls can open what JSON calls made. */
@@ -64,6 +71,22 @@ record DoRequest(Sentence sentence, Input input, List<Input> items) {
           "a batch has no data, context, signature or size of its own: put them into each item");
     }
     return of(fields, items);
+  }
+
+  /** Refuses a JSON call that would encrypt, sign or authenticate a field that it lacks. */
+  void requireData() {
+    if (!PROTECTING.contains(sentence.op())) {
+      return;
+    }
+    List<Input> inputs = items.isEmpty() ? List.of(input) : items;
+    for (int i = 0; i < inputs.size(); i++) {
+      if (inputs.get(i).data() == NO_DATA) {
+        ServiceException missing =
+            ServiceException.badRequest(
+                "data is missing: give it in base64, or as \"\" if there are no bytes");
+        throw items.isEmpty() ? missing : missing.inItem(i);
+      }
+    }
   }
 
   private static void read(
@@ -137,8 +160,9 @@ record DoRequest(Sentence sentence, Input input, List<Input> items) {
 
   private static Input inputOf(Map<String, String> fields) {
     String signature = fields.get("signature");
+    String data = fields.get("data");
     return new Input(
-        base64("data", fields.getOrDefault("data", "")),
+        data == null ? NO_DATA : base64("data", data),
         signature == null ? null : base64("signature", signature),
         number("size", fields.getOrDefault("size", "0"), Integer.MAX_VALUE),
         timeout(fields.get("wait")),

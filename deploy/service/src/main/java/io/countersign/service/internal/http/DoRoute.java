@@ -163,8 +163,11 @@ final class DoRoute implements DirectRoute {
       DoRequest asked = DoRequest.ofJson(body);
       entry.asked(asked);
       Call call = entry.call(service.policy(), session, asked.sentence());
+      var unused = call.decision();
+      if (call.policy().requiresData()) {
+        asked.requireData();
+      }
       if (!asked.items().isEmpty()) {
-        var unused = call.decision();
         take(batches, 1);
         return CompletableFuture.supplyAsync(
                 () -> operations.performAll(call, asked.items()), threads.slow())

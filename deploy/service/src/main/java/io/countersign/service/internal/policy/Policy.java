@@ -22,6 +22,7 @@ public final class Policy {
   private final LogonRules logon;
   private final DualControl control;
   private final Map<String, Product> products;
+  private final boolean requiresData;
 
   Policy(
       String domain,
@@ -31,7 +32,8 @@ public final class Policy {
       Map<Role, Callers> roles,
       LogonRules logon,
       DualControl control,
-      Map<String, Product> products) {
+      Map<String, Product> products,
+      boolean requiresData) {
     this.domain = domain;
     this.serial = serial;
     this.labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
@@ -41,6 +43,7 @@ public final class Policy {
     this.logon = logon;
     this.control = control;
     this.products = Map.copyOf(products);
+    this.requiresData = requiresData;
   }
 
   public String domain() {
@@ -49,6 +52,11 @@ public final class Policy {
 
   public long serial() {
     return serial;
+  }
+
+  /** Returns true if a JSON call that protects data must have that field, even for no bytes. */
+  public boolean requiresData() {
+    return requiresData;
   }
 
   /** Returns the labels by name. */

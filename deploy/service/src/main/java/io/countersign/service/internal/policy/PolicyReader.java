@@ -61,12 +61,21 @@ public final class PolicyReader {
     LogonRules logon = logon(file.block("logon"), defined, Workload.read(file));
     DualControl control = DualControl.read(file.block("dual-control"), defined);
     Map<String, Product> products = ProductReader.read(file, defined);
+    boolean requiresData = file.flag("require-data", false);
     file.close();
     findings.throwIfAny(origin);
     Consistency.check(rules, findings);
     findings.throwIfAny(origin);
     return new Policy(
-        domain, Long.parseLong(serial), defined.labels(), rules, roles, logon, control, products);
+        domain,
+        Long.parseLong(serial),
+        defined.labels(),
+        rules,
+        roles,
+        logon,
+        control,
+        products,
+        requiresData);
   }
 
   private static List<Rule> rules(Block file, Definitions defined) {

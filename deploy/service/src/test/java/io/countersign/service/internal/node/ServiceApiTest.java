@@ -275,11 +275,14 @@ class ServiceApiTest {
       {encrypt + ",'items':[{},{'op':'decrypt'}]}", "400 items[1]: 'op' is not"},
       {encrypt + ",'items':[{}],'context':'AAAA'}", "400 a batch has no"},
       {encrypt + ",'items':[" + "{},".repeat(250) + "{}]}", "413 a batch has at most"},
+      {encrypt + "}", "400 data is missing"},
+      {"{'op':'sign'," + SENTENCE + "}", "400 data is missing"},
+      {encrypt + ",'items':[{'data':''},{'context':'AAAA'}]}", "400 items[1]: data is missing"},
       {encrypt + ",'context':''}", "400 a context has"},
       {encrypt + ",'context':'" + "A".repeat(343) + "='}", "400 a context has"},
-      {"{'op':'sign'," + SENTENCE + ",'context':'AAAA'}", "400 sign takes no context"},
+      {"{'op':'sign'," + SENTENCE + ",'data':'','context':'AAAA'}", "400 sign takes no context"},
       {
-        "{'op':'sign','from':'pipeline','to':'customers','type':'artifact','items':[{}]}",
+        "{'op':'sign','from':'pipeline','to':'customers','type':'artifact','items':[{'data':''}]}",
         "400 random and signing"
       },
       {"{'op':'data-key'," + SENTENCE + ",'items':[{}]}", "403 no rule"},
