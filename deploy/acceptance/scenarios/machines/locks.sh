@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # Machines with enrolled cards unlock a key by themselves. The cards that a ceremony made cannot.
+# A revocation that would lose the key is refused.
 says 3 'agreement key' cs key settings pair --unlock request
 echo 'version = 1, rules = [{ keys = [pair] }, { keys = [pair], purposes = [admin] }]' >rules
 new_cards {amber,cobalt}-{1,2}
@@ -14,4 +15,5 @@ done
 must cs key settings pair --unlock request --wait "$limit"
 soon 0 'key pair, unlock request; locked' cs status
 signs_with pair
+says 3 'lose key pair for good.*--lose-key pair' cs member revoke amber-1 --yes
 must grep -rq unlock-answered "$nodes/agents-amber/log"

@@ -3,19 +3,15 @@ package io.countersign.admin.internal.change;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.coordinator.LocksView;
-import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.deploy.review.internal.LockCards;
+import io.countersign.deploy.review.internal.LockLoss;
 import io.countersign.protocol.evidence.Configuration;
-import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
-import io.countersign.protocol.evidence.internal.ReshareOrder;
-import io.countersign.protocol.evidence.internal.Roster;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The effect of a change of cards on locked shares. A lock keeps its cards until it is next opened,
@@ -24,15 +20,11 @@ import java.util.stream.Stream;
 final class LockChanges {
   private LockChanges() {}
 
-  private record Card(String name, String enrolment) {}
-
-  /** The enrolled cards in force for a key at one device. */
-  private record Cards(int need, Set<Card> all) {}
-
   /** Returns the next step for each locked key whose cards or quorum change. */
-  static List<String> reminders(Configuration before, Configuration after) {
+  static List<String> reminders(Configuration before, Configuration after, List<LockLoss> losses) {
     return changed(before, after).stream()
         .map(KeyRecord::name)
+        .filter(key -> losses.stream().noneMatch(loss -> loss.losesKey() && loss.key().equals(key)))
         .map(
             key ->
                 "key %s is locked for the earlier cards until it is next opened: once this record is active, have the unlock request approved that this command files where needed (or run 'countersign key unlock %s'), or the next loss of a card can lose the key"
@@ -41,51 +33,73 @@ final class LockChanges {
   }
 
   /**
-   * Refuses a change after which a key would have its approvers, but too few locks that they open.
-   * A revocation that leaves too few approvers anyway is not refused.
+   * Returns the shares and keys that a change loses.
+   *
+   * @param losing the keys that may be lost
+   * @throws AdminException if it loses another key, or may do so
    */
-  static void requireOpenable(Configuration before, Configuration after, LocksView locks) {
+  static List<LockLoss> assess(
+      Configuration before, Configuration after, LocksView locks, Set<String> losing) {
     for (KeyRecord key : changed(before, after)) {
-      Map<String, Cards> was = cards(before, key.name());
-      Map<String, Cards> is = cards(after, key.name());
-      int openable = 0;
-      int remaining = 0;
-      int staffed = 0;
-      for (Map.Entry<String, Cards> device : was.entrySet()) {
-        Cards lock = lock(locks, key.name(), device.getKey(), device.getValue());
-        Cards next = is.get(device.getKey());
-        openable += people(before, lock.all().stream()) >= lock.need() ? 1 : 0;
-        if (next != null && people(after, next.all().stream()) >= next.need()) {
-          staffed++;
-          // A lock that is not reported may be stale, so any card may be one too many to lose.
-          boolean doubtful =
-              reported(locks, key.name(), device.getKey()).isEmpty()
-                  && device.getValue().all().stream()
-                      .anyMatch(card -> !next.all().contains(card) && !isRevoked(after, card));
-          int staying = people(after, lock.all().stream().filter(next.all()::contains));
-          remaining += !doubtful && staying >= lock.need() ? 1 : 0;
-        }
+      if (!losing.contains(key.name())) {
+        requireOpenable(key, before, after, locks);
       }
-      if (Math.min(openable, staffed) >= key.threshold() && remaining < key.threshold()) {
-        throw new AdminException(
-            Reason.REFUSED,
-            "this would lose key %s, because too few of the cards that lock its shares are known to stay in force: first start its devices, add approvers and run 'countersign key unlock %s', then remove or replace one card at a time"
-                .formatted(key.name(), key.name()));
+    }
+    List<LockLoss> losses =
+        LockLoss.between(
+            before, after, (key, device, inForce) -> lock(locks, key, device, inForce));
+    List<String> unnamed =
+        losses.stream()
+            .filter(LockLoss::losesKey)
+            .map(LockLoss::key)
+            .filter(key -> !losing.contains(key))
+            .toList();
+    if (!unnamed.isEmpty()) {
+      throw new AdminException(
+          Reason.REFUSED,
+          "this would lose key %1$s for good, because too few of its locks could be opened afterwards. To keep it, first add an approver with 'countersign member add ENROLMENT --device all', and have the unlock request approved that this files; then revoke. To lose it, add --lose-key %2$s to 'member revoke'"
+              .formatted(String.join(", ", unnamed), String.join(",", unnamed)));
+    }
+    return losses;
+  }
+
+  /**
+   * Refuses a change after which a key would have its approvers, but too few locks that they open.
+   */
+  private static void requireOpenable(
+      KeyRecord key, Configuration before, Configuration after, LocksView locks) {
+    Map<String, LockCards> is = LockCards.of(after, key.name());
+    int openable = 0;
+    int remaining = 0;
+    int staffed = 0;
+    for (Map.Entry<String, LockCards> device : LockCards.of(before, key.name()).entrySet()) {
+      LockCards lock = lock(locks, key.name(), device.getKey(), device.getValue());
+      LockCards next = is.get(device.getKey());
+      openable += lock.suffice(before) ? 1 : 0;
+      if (next != null && next.suffice(after)) {
+        staffed++;
+        // A lock that is not reported may be stale, so any card may be one too many to lose.
+        boolean doubtful =
+            reported(locks, key.name(), device.getKey()).isEmpty()
+                && device.getValue().all().stream()
+                    .anyMatch(card -> !next.all().contains(card) && !isRevoked(after, card));
+        remaining += !doubtful && lock.within(next).suffice(after) ? 1 : 0;
       }
+    }
+    if (Math.min(openable, staffed) >= key.threshold() && remaining < key.threshold()) {
+      throw new AdminException(
+          Reason.REFUSED,
+          "this would lose key %s, because too few of the cards that lock its shares are known to stay in force: first start its devices, add approvers and run 'countersign key unlock %s', then remove or replace one card at a time"
+              .formatted(key.name(), key.name()));
     }
   }
 
-  /** Returns how many of the cards can count together: one person counts once. */
-  private static int people(Configuration content, Stream<Card> cards) {
-    return Roster.of(content).distinct(cards.map(Card::name).toList(), holder -> true);
-  }
-
   /** Returns the cards in force that a device's lock names; the record's if it has not reported. */
-  private static Cards lock(LocksView locks, String key, String device, Cards recorded) {
+  private static LockCards lock(LocksView locks, String key, String device, LockCards recorded) {
     return reported(locks, key, device)
         .map(
             share ->
-                new Cards(
+                new LockCards(
                     share.need(),
                     recorded.all().stream()
                         .filter(card -> share.agents().contains(card.name()))
@@ -100,7 +114,7 @@ final class LockChanges {
         .findAny();
   }
 
-  private static boolean isRevoked(Configuration content, Card card) {
+  private static boolean isRevoked(Configuration content, LockCards.Card card) {
     return content.record().agents().stream()
         .filter(agent -> agent.name().equals(card.name()))
         .anyMatch(
@@ -118,30 +132,9 @@ final class LockChanges {
                     && before.key(key.name()).isPresent())
         .filter(
             key ->
-                !cards(before, key.name())
+                !LockCards.of(before, key.name())
                     .entrySet()
-                    .containsAll(cards(after, key.name()).entrySet()))
+                    .containsAll(LockCards.of(after, key.name()).entrySet()))
         .toList();
-  }
-
-  private static Map<String, Cards> cards(Configuration content, String key) {
-    Map<String, Cards> byDevice = new HashMap<>();
-    for (Custody.Holder holder : ReshareOrder.holders(content, content.key(key).orElseThrow())) {
-      Set<Card> cards =
-          holder.approvers().stream()
-              .map(name -> new Card(name, enrolment(content.policy(), name)))
-              .filter(card -> !card.enrolment().isEmpty())
-              .collect(Collectors.toSet());
-      byDevice.put(holder.device(), new Cards(holder.quorum(), cards));
-    }
-    return byDevice;
-  }
-
-  private static String enrolment(AccessPolicy policy, String name) {
-    return policy
-        .person(name)
-        .map(AccessPolicy.Person::enrolment)
-        .or(() -> policy.machine(name).map(AccessPolicy.Machine::enrolment))
-        .orElse("");
   }
 }

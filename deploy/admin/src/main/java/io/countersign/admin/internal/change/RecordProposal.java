@@ -5,6 +5,7 @@ import io.countersign.client.internal.PendingRequests;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
+import io.countersign.deploy.review.internal.LockLoss;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
@@ -61,6 +62,7 @@ final class RecordProposal {
   void signAndSubmit(
       Configuration wanted,
       List<String> warnings,
+      Set<String> losing,
       UnaryOperator<ConfigurationDiff> shortened,
       Consumer<List<String>> confirmation)
       throws IOException, InterruptedException {
@@ -68,14 +70,15 @@ final class RecordProposal {
     Optional<Configuration> begun = drafts.begun(ring(), wanted);
     Configuration content = begun.orElse(wanted);
     int version = format.choose(content, begun.isPresent());
-    List<String> lines =
-        new ArrayList<>(ChangeSummary.lines(ring().configuration(), content, shortened));
+    Configuration before = ring().configuration();
+    List<LockLoss> losses =
+        LockChanges.changed(before, content).isEmpty()
+            ? LockLoss.between(before, content)
+            : LockChanges.assess(before, content, session.api().locks(), losing);
+    List<String> lines = new ArrayList<>(losses.stream().map(LockLoss::text).toList());
+    lines.addAll(ChangeSummary.lines(before, content, shortened));
     lines.addAll(warnings);
-    List<String> reminders = LockChanges.reminders(ring().configuration(), content);
-    if (!reminders.isEmpty()) {
-      LockChanges.requireOpenable(ring().configuration(), content, session.api().locks());
-      lines.addAll(reminders);
-    }
+    lines.addAll(LockChanges.reminders(before, content, losses));
     if (!warnings.isEmpty() || (begun.isEmpty() && version >= AccessPolicy.RECORD_VERSION)) {
       confirmation.accept(lines);
     } else {

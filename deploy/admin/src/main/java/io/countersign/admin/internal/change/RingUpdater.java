@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.RingChange;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class RingUpdater implements AutoCloseable {
   private final RecordProposal proposal;
   private final Map<String, Object> reported = new LinkedHashMap<>();
   private final Set<String> unlocks = new TreeSet<>();
+  private final Set<String> losing = new TreeSet<>();
   private Step whenSigned = () -> {};
   private Step whenActive = () -> {};
   private UnaryOperator<ConfigurationDiff> shortened = UnaryOperator.identity();
@@ -139,6 +141,12 @@ public final class RingUpdater implements AutoCloseable {
     return this;
   }
 
+  /** Lets the change lose these keys for good. */
+  public RingUpdater losing(Collection<String> keys) {
+    losing.addAll(keys);
+    return this;
+  }
+
   /** Sets how the difference is shortened for the administrator, but not for approvers. */
   public void summarizeBy(UnaryOperator<ConfigurationDiff> shortening) {
     shortened = shortening;
@@ -152,6 +160,20 @@ public final class RingUpdater implements AutoCloseable {
   /** Returns how long a change waits for each of its stages. */
   public Duration timeout() {
     return asked.timeout();
+  }
+
+  /** Returns the configuration of an earlier record. */
+  Configuration configurationAt(long sequence) throws IOException, InterruptedException {
+    return delivery.before(sequence + 1);
+  }
+
+  /**
+   * Returns the configuration that this requester's last change started from, if its record came
+   * while no command waited. A repeated command then finds its change made.
+   */
+  public Optional<Configuration> beforeLastDraft() throws IOException, InterruptedException {
+    Optional<Long> finished = drafts.finished(ring());
+    return finished.isEmpty() ? Optional.empty() : Optional.of(delivery.before(finished.get()));
   }
 
   /** Fetches later records, and copies them to the local nodes that read records from files. */
@@ -218,7 +240,7 @@ public final class RingUpdater implements AutoCloseable {
             renewLocksOfFinished();
           } else {
             Configuration before = ring().configuration();
-            proposal.signAndSubmit(wanted.get(), warnings, shortened, this::confirm);
+            proposal.signAndSubmit(wanted.get(), warnings, losing, shortened, this::confirm);
             whenSigned.run();
             behind = delivery.awaitApplied();
             progress(

@@ -3,8 +3,10 @@ package io.countersign.admin.internal.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.admin.internal.unlock.UnlockRequests;
 import io.countersign.coordinator.LocksView;
+import io.countersign.deploy.review.internal.LockLoss;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -14,6 +16,7 @@ import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.wire.LockState;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LockChangesTest {
@@ -33,14 +36,14 @@ class LockChangesTest {
     Configuration after =
         people.add(RingChange.of(ring).revoke("bo"), "eve", DEVICES).configuration(Instant.now());
 
-    assertThatThrownBy(() -> LockChanges.requireOpenable(before, after, locks("ada", "bo", "cy")))
+    assertThatThrownBy(() -> assess(before, after, locks("ada", "bo", "cy")))
         .hasMessageContaining("this would lose key main");
-    LockChanges.requireOpenable(before, after, locks("ada", "bo", "dee"));
-    assertThat(LockChanges.reminders(before, after))
+    assess(before, after, locks("ada", "bo", "dee"));
+    assertThat(LockChanges.reminders(before, after, List.of()))
         .singleElement()
         .asString()
         .contains("countersign key unlock main");
-    assertThat(LockChanges.reminders(before, before)).isEmpty();
+    assertThat(LockChanges.reminders(before, before, List.of())).isEmpty();
   }
 
   @Test
@@ -53,14 +56,59 @@ class LockChangesTest {
         people.add(RingChange.of(ring), "bo", DEVICES).configuration(Instant.now());
     List<LocksView.Share> all = locks("ada", "bo", "cy").shares();
 
-    LockChanges.requireOpenable(before, after, new LocksView(all.subList(0, 2)));
-    assertThatThrownBy(
-            () -> LockChanges.requireOpenable(before, after, new LocksView(all.subList(0, 1))))
+    assess(before, after, new LocksView(all.subList(0, 2)));
+    assertThatThrownBy(() -> assess(before, after, new LocksView(all.subList(0, 1))))
         .hasMessageContaining("start its devices");
-    LockChanges.requireOpenable(
+    assess(
         before,
         RingChange.of(ring).revoke("bo").configuration(Instant.now()),
         new LocksView(List.of()));
+  }
+
+  private static void assess(Configuration before, Configuration after, LocksView locks) {
+    assertThat(LockChanges.assess(before, after, locks, Set.of())).isEmpty();
+  }
+
+  private void lockMain() {
+    Custody.Storage locked = new Custody.Storage(TestRing.MAIN, Custody.Storage.REQUEST, 0);
+    people.take(ring, RingChange.of(ring).custody(custody -> custody.with(locked)));
+  }
+
+  @Test
+  void aRevocationThatLosesAKeyMustNameIt() {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    people.take(ring, PolicyChanges.quorum(ring, TestRing.MAIN, 3, List.of()));
+    lockMain();
+    Configuration before = ring.configuration();
+    Configuration after = RingChange.of(ring).revoke("bo").configuration(Instant.now());
+    LocksView locks = new LocksView(List.of());
+
+    assertThatThrownBy(() -> LockChanges.assess(before, after, locks, Set.of("other")))
+        .hasMessageContainingAll("lose key main for good", "member add", "--lose-key main");
+    List<LockLoss> losses = LockChanges.assess(before, after, locks, Set.of("main"));
+    assertThat(losses).extracting(LockLoss::phrase).containsExactly("lose key main for good");
+    assertThat(LockLoss.between(before, after)).isEqualTo(losses);
+    assertThat(LockChanges.reminders(before, after, losses)).isEmpty();
+  }
+
+  @Test
+  void aRevocationThatStrandsOneLockSaysSo() {
+    RingChange handOver = people.handOver(ring, "ada", "bo");
+    people.take(ring, people.add(handOver, "cy", DEVICES.subList(0, 2)));
+    lockMain();
+    Configuration after = RingChange.of(ring).revoke("bo").configuration(Instant.now());
+
+    assertThat(LockChanges.assess(ring.configuration(), after, new LocksView(List.of()), Set.of()))
+        .containsExactly(new LockLoss("main", List.of("device-3"), false));
+  }
+
+  @Test
+  void deletingALockedKeyStrandsNothing() {
+    people.take(ring, people.handOver(ring, "ada", "bo"));
+    lockMain();
+    Configuration after = RingChange.of(ring).deleteKey(TestRing.MAIN).configuration(Instant.now());
+
+    assertThat(LockLoss.between(ring.configuration(), after)).isEmpty();
   }
 
   @Test

@@ -18,11 +18,16 @@ import io.countersign.protocol.evidence.internal.LocalChange;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.internal.SmallestSets;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Reviews the documents that change a ring: records, key revisions and owners' consents. */
 final class AdminReview {
+  /** The headline leads with so many, and leaves room for the change itself. */
+  private static final int MOST_LOSSES = 3;
+
   private AdminReview() {}
 
   static Review of(Ring ring, SigningRequest request, byte[] bytes, Page page) {
@@ -74,8 +79,17 @@ final class AdminReview {
               + " which devices sign no other. Expired cards count.");
     }
     String whole = part.isPresent() ? ", the last part of a longer change; all of it is shown" : "";
+    List<LockLoss> losses = LockLoss.between(ring.configuration(), after);
+    losses.forEach(loss -> page.note(loss.text()));
     List<Change> changes = changes(ring, after, page);
-    page.headline(Headline.RING_CHANGE, ChangeSentence.of(changes));
+    page.headline(
+        Headline.RING_CHANGE,
+        losses.stream()
+                .sorted(Comparator.comparing(loss -> !loss.losesKey()))
+                .limit(MOST_LOSSES)
+                .map(loss -> loss.phrase() + "; ")
+                .collect(Collectors.joining())
+            + ChangeSentence.of(changes));
     return page.finish("record", title + whole, changes);
   }
 

@@ -3,6 +3,7 @@ package io.countersign.deploy.review.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.client.internal.formats.SigningInputs;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRevision;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
@@ -220,6 +221,23 @@ class ReviewTest {
 
     assertThat(review.headline().map(Headline::text)).contains("Ring change: revoke yuri");
     assertThat(shown(review)).doesNotContain("could sign alone");
+  }
+
+  @Test
+  void aRingChangeLeadsWithTheShareThatItLoses() {
+    Ring ring = MADE.freshRing();
+    TestPeople people = new TestPeople(MADE);
+    List<String> devices = ring.swa().record().devices().stream().map(one -> one.name()).toList();
+    RingChange handOver = people.handOver(ring, "ada", "yuri");
+    people.take(ring, people.add(handOver, "cy", devices.subList(1, devices.size())));
+    Custody.Storage locked = new Custody.Storage(TestRing.MAIN, Custody.Storage.REQUEST, 0);
+    people.take(ring, RingChange.of(ring).custody(custody -> custody.with(locked)));
+
+    Review review =
+        record(ring, TestPeople.draft(ring, RingChange.of(ring).revoke("yuri")).octets());
+
+    assertThat(review.headline().map(Headline::text))
+        .contains("Ring change: lose the share of key main at device-1; revoke yuri");
   }
 
   @Test
