@@ -7,14 +7,14 @@ echo 'Invoice 17: 1200 EUR' >invoice
 head -c 18 /dev/urandom | base64 >password
 # unseals: as the runbook ends.
 unseals() {
-  eventually health '.policy == 1'
+  eventually health '.policy > 0'
   must cs service unseal --node $node --wait "$limit"
   must cs service user add demo --config "$nodes/$node/node.conf" --password-file password --force
   logon local:demo "$(cat password)"
 }
 # A new node starts in the shared process, and needs one of its own to be lost.
 gets_a_process() {
-  eventually health '.policy == 1'
+  eventually health '.policy > 0'
   separate $node
 }
 
@@ -48,6 +48,8 @@ gets_a_process
 unseals
 says 0 "$(header fourth.jwe kid)" cs service key rotate invoices --node $node --format json
 for output in imported.jwe fourth.jwe; do opens local:demo $output; done
+call local:demo encrypt billing archive backup invoice
+mv body unread.jwe
 
 lose $node
 must cs node replace $node --local --yes
@@ -59,12 +61,23 @@ says 0 '^invoices  *4  *current' cs service key list --node $node
 
 # The root key rotates. The store that is rescued below is still under the retired one.
 must cs service key rotate-root --domain shared --yes
+says 3 'nothing was rotated' cs service key rotate-root --domain shared --yes
+says 0 'root key of domain shared is unfinished' cs status
 eventually health '.state == "sealed"'
 unseals
 encrypts local:demo fifth.jwe
 [[ $(header fifth.jwe kid) == invoices:5-* ]] || fail "new data is still under $(header fifth.jwe kid)"
 says 0 'before version 2 are retired' cs service key rotate-root --domain shared --finish --yes
 opens local:demo fourth.jwe
+
+# Data of the lost store that nobody has read since opens as the error advises.
+call local:demo decrypt billing archive backup unread.jwe 422
+shows '.detail | contains("retired-roots = all")'
+sed -e 's/^serial = .*/serial = 2/' -e 's/^\( *backups *{ mechanism = ECDH-ES\)/\1, retired-roots = all/' "$work/shared.conf" >lenient.conf
+must cs service policy lenient.conf --yes
+eventually health '.ready and .policy == 2'
+call local:demo decrypt billing archive backup unread.jwe
+must cmp body invoice
 
 must cs member revoke $node --yes
 stop_nodes $node
@@ -74,7 +87,7 @@ says 3 'backup restore --store-only' cs backup restore usb/* "${cards[@]}"
 must cs backup restore usb/* --store-only rescued "${cards[@]}"
 node=crypto-4
 must cs node add $node --local --role service --domain shared --key main --yes
-eventually health '.policy == 1'
+eventually health '.policy > 0'
 stop_nodes $node
 rm -r "$nodes/$node/service/store"
 mv rescued "$nodes/$node/service/store"

@@ -9,6 +9,7 @@ requester=$(grep -o -m1 '"ring:[^"]*"' "$ring/policy.conf")
 sed -e 's/^domain = main/domain = shared/' -e "s/\"local:archive\"/$requester/" \
   -e 's/^\( *invoices *{ mechanism = A256GCM\)/\1, importable = true/' "$ring/policy.conf" >shared.conf
 must cs service policy shared.conf --yes
+cp shared.conf "$work"
 for node in crypto-1 crypto-2; do
   eventually health '.policy == 1'
   must cs service unseal --node $node --wait "$limit"

@@ -16,6 +16,7 @@ import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.doctor.internal.InterimWarning;
 import io.countersign.deploy.doctor.internal.MissingRecords;
 import io.countersign.deploy.doctor.internal.Publication;
+import io.countersign.deploy.doctor.internal.RotationWarnings;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -51,6 +52,9 @@ final class ServiceCheck {
         parts.addAll(answers(config, keys, clock));
         InterimWarning.of(keys.ring())
             .ifPresent(text -> parts.add(Diagnosis.of("coordinator", Verdict.AWAY, text)));
+        for (String warning : RotationWarnings.of(keys.ring().services())) {
+          parts.add(Diagnosis.of("root key", Verdict.NOTE, warning));
+        }
         parts.addAll(HeldKeysCheck.of(keys.ring()));
         for (String warning : ExpiryWarnings.of(keys.ring(), clock.instant())) {
           parts.add(Diagnosis.of("expiry", Verdict.NOTE, warning));

@@ -14,6 +14,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.unlock.LockText;
 import io.countersign.deploy.doctor.internal.InterimWarning;
 import io.countersign.deploy.doctor.internal.Publication;
+import io.countersign.deploy.doctor.internal.RotationWarnings;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.internal.SharedProcess;
@@ -63,6 +64,7 @@ public final class StatusCommand implements PlainCommand {
                   out.accept((one.works() ? "" : "warning: ") + one.subject() + ": " + one.text()));
       found.missingRecords().ifPresent(out);
       InterimWarning.of(session.ring()).ifPresent(out);
+      RotationWarnings.of(session.ring().services()).forEach(out);
       SharedProcess.notice(folder).ifPresent(out);
       ErasingNotice.lines(session.ring(), folder).forEach(out);
       ExpiryNotice.print(session, folder);
