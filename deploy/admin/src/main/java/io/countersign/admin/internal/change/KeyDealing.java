@@ -4,12 +4,14 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.FurtherKeys;
+import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PublicDataSize;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
@@ -130,10 +132,35 @@ public final class KeyDealing {
       transcript = further.transcript(plan);
       dealt.accept(transcript);
     }
-    Outcome made = FurtherKeys.ofTranscript(transcript);
+    Outcome made = ofTranscript(transcript, updater);
     before.remember(made.further());
     before.transcript().write(transcript.toAbsolutePath().toString());
     return made;
+  }
+
+  /** Returns the keys of a finished ceremony, for the people that the ring has now. */
+  public static Outcome ofTranscript(Path transcript, RingUpdater updater)
+      throws IOException, InterruptedException {
+    Outcome made = FurtherKeys.ofTranscript(transcript);
+    long sequence = TranscriptFile.read(transcript, /* whole= */ true).plan().before().sequence();
+    if (sequence >= updater.ring().sequence()) {
+      return made;
+    }
+    Configuration planned = updater.configurationAt(sequence);
+    Configuration now = updater.ring().configuration();
+    return new Outcome(
+        made.record(),
+        made.pin(),
+        made.certificates(),
+        made.further().stream()
+            .map(
+                key ->
+                    new Outcome.FurtherKey(
+                        key.record(),
+                        key.families(),
+                        key.holders(),
+                        KeyApprovers.of(key, planned, now)))
+            .toList());
   }
 
   /** Forgets the dealt keys unless the command is to be repeated, and returns the exit code. */

@@ -101,7 +101,7 @@ final class AddKeyCommand implements Callable<Integer> {
       }
       if (PlanFile.isOfOneCeremony(file)) {
         return options.report(
-            new KeyAddition(unlock.mode()).add(FurtherKeys.ofTranscript(file), updater));
+            new KeyAddition(unlock.mode()).add(KeyDealing.ofTranscript(file, updater), updater));
       }
       return options.report(
           new KeyAddition(unlock.mode())
