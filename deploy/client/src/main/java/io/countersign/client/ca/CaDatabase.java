@@ -59,12 +59,33 @@ final class CaDatabase {
    * @throws IllegalArgumentException if the key has no CA certificate
    */
   Issuer issuer() throws InterruptedException {
-    return findIssuer()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "key %s is not a CA yet: run 'countersign ca init', or 'ca csr' and 'ca import'"
-                        .formatted(key.name())));
+    Optional<Issuer> issuer = findIssuer();
+    if (issuer.isEmpty()) {
+      requireNoLostIssuer();
+      throw new IllegalArgumentException(
+          "key %s is not a CA yet: run 'countersign ca init', or 'ca csr' and 'ca import'"
+              .formatted(key.name()));
+    }
+    return issuer.get();
+  }
+
+  /**
+   * Call this only for a key without a CA certificate.
+   *
+   * @throws IllegalArgumentException if devices know CRLs of the key that the database has lost
+   */
+  void requireNoLostIssuer() throws InterruptedException {
+    Optional<String> behind;
+    try {
+      behind = atDevices().finding();
+    } catch (ClientException unanswered) {
+      return; // As for a key that signs no CRLs, or from a coordinator of release 0.2.0.
+    }
+    if (behind.isPresent()) {
+      throw new IllegalArgumentException(
+          "key %1$s has been a CA, and its certificate is lost: %2$s. A new root would not cover what it has issued. Run 'countersign ca import --key %1$s CHAIN' with its published certificate and those of its issuers, then 'countersign ca crl --recover --key %1$s'"
+              .formatted(key.name(), behind.get()));
+    }
   }
 
   void store(Issuer issuer) throws InterruptedException {

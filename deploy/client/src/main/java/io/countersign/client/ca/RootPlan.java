@@ -49,6 +49,7 @@ record RootPlan(
       if (existing.isPresent()) {
         throw exists(existing.get());
       }
+      database.requireNoLostIssuer();
       name = subjectName.get();
     } else {
       Issuer issuer = database.issuer();

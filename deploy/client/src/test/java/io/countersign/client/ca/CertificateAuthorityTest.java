@@ -375,6 +375,17 @@ class CertificateAuthorityTest {
   }
 
   @Test
+  void aLostDatabaseLeadsToTheFormerRootAndNotToASecond() throws InterruptedException {
+    ring.stored.remove("/v1/keys/ca/chain");
+    devicesKnow("7", "a:1000:4");
+
+    refused("ca import --key ca", () -> done(ca.recoverCrl(CrlOptions.DEFAULT)));
+    refused("has been a CA", () -> done(ca.init("CN=Second", WEEK, OptionalInt.empty())));
+    assertThat(ca.importChain(List.of(root), /* rename= */ false)).containsExactly(root);
+    assertThat(done(ca.recoverCrl(CrlOptions.DEFAULT)).entries()).hasSize(1);
+  }
+
+  @Test
   void recoveryTakesNoHugeNumberAndNoMalformedEntryAndNeedsADevice() {
     devicesKnow(BigInteger.ONE.shiftLeft(158).toString());
     refused("amber claims CRL number", () -> done(ca.recoverCrl(CrlOptions.DEFAULT)));
