@@ -31,3 +31,8 @@ says 255 'Permission denied' "${login[@]}"
 has sshd.log revoked
 must cs ca crl --ssh --key ed --fetch -o copy.krl
 says 1 REVOKED ssh-keygen -Qf copy.krl user-cert.pub
+
+# A key that ssh-keygen adds to the list stays revoked.
+must ssh-keygen -k -u -f copy.krl host.pub
+must cs ca crl --ssh --key ed --fetch -o copy.krl
+for revoked in host.pub user-cert.pub; do says 1 REVOKED ssh-keygen -Qf copy.krl $revoked; done

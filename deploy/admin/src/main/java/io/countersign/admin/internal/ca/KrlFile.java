@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.ca;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.ca.KrlSections.Section;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.ca.Revocation;
 import io.countersign.client.ca.RevocationList;
@@ -9,7 +10,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.PublicKey;
-import java.util.HexFormat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,70 +18,92 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * An OpenSSH key revocation list (PROTOCOL.krl). OpenSSH's lists have no signature, so the ring
- * signs a CRL, which its devices remember, and this file repeats the serial numbers.
+ * An OpenSSH key revocation list. OpenSSH's lists have no signature, so the ring signs a CRL, which
+ * its devices remember, and the last section of this file repeats the serial numbers. The sections
+ * before it hold what other programs have revoked, and are kept.
  */
 public record KrlFile(OutputFile file, PublicKey authority) {
-  private static final byte[] MAGIC_AND_VERSION =
-      HexFormat.of().parseHex("5353484b524c0a0000000001");
-  private static final int HEADER_BYTES = 44;
-  private static final byte CERTIFICATES = 1;
   private static final byte SERIAL_LIST = 0x20;
+  private static final int MAX_BYTES = 64 * 1024 * 1024;
 
-  /** Fails unless the file is absent, or a list that this class wrote for the key. */
+  /** Fails unless the file is absent, or a list that is not just another authority's. */
   public void requireOwn() {
-    file.requireReplaceable(content -> serials(content).isPresent());
+    byte[] key = SshEncoding.strings(SshEncoding.key(authority));
+    List<Section> certificates =
+        present().stream().filter(one -> one.type() == KrlSections.CERTIFICATES).toList();
+    boolean foreign =
+        !certificates.isEmpty()
+            && certificates.stream().noneMatch(one -> KrlSections.startsWith(one.data(), key));
+    file.requireReplaceable(start -> KrlSections.isKrl(start) && !foreign);
   }
 
   /** Writes the list, unless that would undo a revocation in the present file. */
   public void write(RevocationList crl) throws InterruptedException {
-    List<Long> serials =
+    write(
+        crl.number().longValue(),
+        crl.thisUpdate().getEpochSecond(),
         crl.entries().stream()
             .map(Revocation::serial)
             .filter(serial -> serial.signum() > 0 && serial.bitLength() <= Long.SIZE)
             .sorted()
             .map(BigInteger::longValue)
-            .toList();
-    Set<Long> lost = new TreeSet<>(file.content().flatMap(this::serials).orElse(List.of()));
-    serials.forEach(lost::remove);
-    if (!lost.isEmpty() && !file.isForced()) {
-      throw new AdminException(
-          AdminException.Reason.INTEGRITY,
-          "%s revokes the serial number %s, which the ring's list lacks: delete any .pending file beside it, and run 'countersign ca crl --ssh --recover' or revoke it again"
-              .formatted(file, Long.toUnsignedString(lost.iterator().next())));
-    }
-    file.write(
-        encode(crl.number().longValue(), crl.thisUpdate().getEpochSecond(), serials),
-        content -> serials(content).isPresent());
+            .toList());
   }
 
-  private Octets encode(long version, long date, List<Long> serials) {
+  void write(long version, long date, List<Long> serials) throws InterruptedException {
+    requireOwn();
+    List<Section> sections = new ArrayList<>(present());
+    Optional<List<Long>> former =
+        sections.isEmpty() ? Optional.empty() : serials(sections.get(sections.size() - 1));
+    if (former.isPresent()) {
+      sections.remove(sections.size() - 1);
+      Set<Long> lost = new TreeSet<>(former.get());
+      serials.forEach(lost::remove);
+      if (!lost.isEmpty() && !file.isForced()) {
+        throw new AdminException(
+            AdminException.Reason.INTEGRITY,
+            "%s revokes the serial number %s, which the ring's list lacks: delete any .pending file beside it, and run 'countersign ca crl --ssh --recover' or revoke it again"
+                .formatted(file, Long.toUnsignedString(lost.iterator().next())));
+      }
+    }
+    sections.add(section(serials));
+    file.write(KrlSections.encode(version, date, sections), KrlSections::isKrl);
+  }
+
+  /** Returns the sections of the present file; none if it is absent or no KRL. */
+  private List<Section> present() {
+    Optional<Octets> content = file.content(MAX_BYTES + 1).filter(KrlSections::isKrl);
+    if (content.isEmpty()) {
+      return List.of();
+    }
+    return content
+        .filter(whole -> whole.length() <= MAX_BYTES)
+        .flatMap(KrlSections::read)
+        .orElseThrow(
+            () ->
+                new AdminException(
+                    AdminException.Reason.LOCAL,
+                    "%s is a revocation list that is damaged, signed or over 64 MiB, and replacing it could undo revocations: name another --output, and compare them with 'ssh-keygen -Q -l -f'"
+                        .formatted(file)));
+  }
+
+  private Section section(List<Long> serials) {
     byte[] issuer = SshEncoding.strings(SshEncoding.key(authority), new byte[0]);
-    int section = issuer.length + 1 + Integer.BYTES + serials.size() * Long.BYTES;
-    ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + 1 + Integer.BYTES + section);
-    out.put(MAGIC_AND_VERSION).putLong(version).putLong(date).position(HEADER_BYTES);
-    out.put(CERTIFICATES)
-        .putInt(section)
-        .put(issuer)
-        .put(SERIAL_LIST)
-        .putInt(serials.size() * Long.BYTES);
+    int size = serials.size() * Long.BYTES;
+    ByteBuffer out = ByteBuffer.allocate(issuer.length + 1 + Integer.BYTES + size);
+    out.put(issuer).put(SERIAL_LIST).putInt(size);
     serials.forEach(out::putLong);
-    return Octets.of(out.array());
+    return new Section(KrlSections.CERTIFICATES, Octets.of(out.array()));
   }
 
-  private Optional<List<Long>> serials(Octets content) {
-    int start = encode(0, 0, List.of()).length();
-    if (content.length() < start) {
-      return content.length() == 0 ? Optional.of(List.of()) : Optional.empty();
-    }
-    ByteBuffer in = content.asBuffer();
+  /** Returns the serial numbers of a section that has the form of this class's. */
+  private Optional<List<Long>> serials(Section found) {
+    int start = section(List.of()).data().length();
+    ByteBuffer in = found.data().asBuffer();
     List<Long> serials =
-        IntStream.range(0, (content.length() - start) / Long.BYTES)
+        IntStream.range(0, (found.data().length() - start) / Long.BYTES)
             .mapToObj(i -> in.getLong(start + i * Long.BYTES))
             .toList();
-    in.position(MAGIC_AND_VERSION.length);
-    return encode(in.getLong(), in.getLong(), serials).equals(content)
-        ? Optional.of(serials)
-        : Optional.empty();
+    return section(serials).equals(found) ? Optional.of(serials) : Optional.empty();
   }
 }

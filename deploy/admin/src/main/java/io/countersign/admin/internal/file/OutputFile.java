@@ -219,7 +219,8 @@ public final class OutputFile {
     return content(SHORT_CONTENT);
   }
 
-  private Optional<Octets> content(int most) {
+  /** As {@link #content()}, with up to so many bytes. */
+  public Optional<Octets> content(int most) {
     if (!isFile()) {
       return Optional.empty();
     }
