@@ -28,8 +28,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * What a type promises to a program in another package, as lines of text. Run with a release's jars
- * on the class path, and the earlier releases' files as arguments, it prints the {@code api.txt} of
+ * A type's promises to a program in another package, as lines of text. Run with a release's jars on
+ * the class path, and the earlier releases' files as arguments, it prints the {@code api.txt} of
  * what that release adds: each type's name, and indented below it these promises.
  *
  * <pre>
