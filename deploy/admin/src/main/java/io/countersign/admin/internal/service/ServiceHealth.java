@@ -3,6 +3,7 @@ package io.countersign.admin.internal.service;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
@@ -33,6 +34,20 @@ public final class ServiceHealth {
     Verdict worst =
         parts.stream().map(Diagnosis::verdict).max(Comparator.naturalOrder()).orElseThrow();
     return new Diagnosis(found.subject(), worst, found.text(), parts);
+  }
+
+  /** Returns the findings of the services of this machine. */
+  public static List<Finding> findings(RingFolder ring) throws InterruptedException {
+    List<Finding> found = new ArrayList<>();
+    for (String node : services(ring)) {
+      Diagnosis health = of(ring, node);
+      if (health.verdict() != Verdict.GOOD) {
+        Finding.State state =
+            health.verdict() == Verdict.NOTE ? Finding.State.ADVICE : Finding.State.NEEDS_STEP;
+        found.add(Finding.of("service-not-ready", health.subject(), state, health.text()));
+      }
+    }
+    return found;
   }
 
   private static List<String> services(RingFolder ring) {
