@@ -44,6 +44,9 @@ public final class FakeHolder {
   /** The same for a record that people approved. */
   public Octets bound = Octets.EMPTY;
 
+  /** False for a restored copy that no record lists. */
+  public boolean listed = true;
+
   private final Ring ring;
   private final TestResharing shares;
   private final String name;
@@ -73,7 +76,10 @@ public final class FakeHolder {
     if (message instanceof ReshareMessage.AskApplied) {
       List<String> held = ring.keysOf(name).stream().map(Ring.KeySet::name).toList();
       return new ReshareMessage.Applied(
-          AppliedStatement.sign(ring, name, held, this::signed), bound);
+          listed
+              ? AppliedStatement.sign(ring, name, held, this::signed)
+              : AppliedStatement.unsigned(ring, name),
+          bound);
     }
     if (message instanceof ReshareMessage.AskPromise m) {
       return new ReshareMessage.Promised(m.sequence(), promised);

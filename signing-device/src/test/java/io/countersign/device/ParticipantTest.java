@@ -167,6 +167,19 @@ class ParticipantTest {
   }
 
   @Test
+  void aCopyThatNoRecordListsConfirmsNothingInItsDevicesName() {
+    commit(begin(1).finish());
+    ReshareMessage settle = settle(MAIN, ALL);
+
+    for (String restore : List.of("hot-r1", "r1")) {
+      disk(ONE).restore = Optional.of(restore);
+      assertThat(statement(ONE).isValid(ring)).isFalse();
+      assertDeclines(ONE, settle, "share:restored");
+      assertDeclines(ONE, new ReshareMessage.AskReceipt(MAIN, 1), "share:restored");
+    }
+  }
+
+  @Test
   void storesNoShareUnderTheFileNamesOfAnother() {
     TestRun run = begin(1);
     List<Dealt> dealings = run.deal();

@@ -24,7 +24,8 @@ final class AppliedRecords {
   private static final Duration FIRST_REPEAT = Duration.ofMillis(500);
   private static final Duration TIME_TO_APPLY = Duration.ofSeconds(3);
 
-  private final Map<String, ReshareMessage.Applied> replies = new TreeMap<>();
+  private final Map<String, Octets> promises = new TreeMap<>();
+  private final Map<String, AppliedStatement> statements = new TreeMap<>();
   private final Map<String, Instant> answered = new HashMap<>();
   private Questions questions = new Questions(FIRST_REPEAT);
   private Octets record = Octets.EMPTY;
@@ -34,7 +35,8 @@ final class AppliedRecords {
   void update(Turn turn) {
     if (!turn.ring().hash().equals(record)) {
       record = turn.ring().hash();
-      replies.clear();
+      promises.clear();
+      statements.clear();
       askAgain();
     }
   }
@@ -67,35 +69,38 @@ final class AppliedRecords {
   }
 
   void on(Turn turn, String device, ReshareMessage.Applied applied) {
-    if (applied.statement().device().equals(device)
-        && applied.promised().length() <= Wire.MAX_CONTENT
-        && applied.statement().isValid(turn.ring())) {
-      replies.put(device, applied);
+    AppliedStatement statement = applied.statement();
+    if (!statement.device().equals(device) || applied.promised().length() > Wire.MAX_CONTENT) {
+      return;
+    }
+    if (statement.equals(AppliedStatement.unsigned(turn.ring(), device))) {
+      promises.put(device, applied.promised());
+    } else if (statement.isValid(turn.ring())) {
+      promises.put(device, applied.promised());
+      statements.put(device, statement);
       answered.put(device, turn.now());
     }
   }
 
   /** Returns the statements of a key's devices. */
   List<AppliedStatement> of(Ring.KeySet key) {
-    return statements().stream().filter(one -> key.indexOf(one.device()).isPresent()).toList();
-  }
-
-  private List<AppliedStatement> statements() {
-    return replies.values().stream().map(ReshareMessage.Applied::statement).toList();
+    return statements.values().stream()
+        .filter(one -> key.indexOf(one.device()).isPresent())
+        .toList();
   }
 
   RecordProgress view(Ring ring) {
     Map<String, List<String>> promised = new TreeMap<>();
-    replies.forEach(
-        (device, reply) -> {
-          if (reply.promised().length() > 0 && ring.swa().indexOf(device).isPresent()) {
-            String document = new String(reply.promised().toByteArray(), StandardCharsets.US_ASCII);
+    promises.forEach(
+        (device, bound) -> {
+          if (bound.length() > 0 && ring.swa().indexOf(device).isPresent()) {
+            String document = new String(bound.toByteArray(), StandardCharsets.US_ASCII);
             promised.computeIfAbsent(document, unused -> new ArrayList<>()).add(device);
           }
         });
     return new RecordProgress(
         ring.sequence(),
-        statements(),
+        List.copyOf(statements.values()),
         promised.entrySet().stream()
             .map(one -> new RecordProgress.Promise(one.getKey(), one.getValue()))
             .sorted(Comparator.comparingInt(promise -> -promise.devices().size()))

@@ -55,6 +55,17 @@ class CustodyDriverTest {
   }
 
   @Test
+  void aCopyThatNoRecordListsReportsOnlyWhatItIsBoundTo() {
+    bench.holders.get("device-2").bound = Octets.of(new byte[] {'a'});
+    bench.holders.get("device-2").listed = false;
+    bench.restart();
+
+    assertThat(bench.progress().applied()).hasSize(3).allMatch(one -> one.isValid(bench.ring));
+    assertThat(bench.progress().promised())
+        .containsExactly(new RecordProgress.Promise("a", List.of("device-2")));
+  }
+
+  @Test
   void aRefreshNeedsNoWaitingAndEndsWithReceipts() {
     refresh();
     assertThat(bench.order().phase()).isEqualTo(CustodyView.COMMITTING);

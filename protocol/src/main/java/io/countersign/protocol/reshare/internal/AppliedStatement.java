@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -28,6 +29,11 @@ public record AppliedStatement(
       Ring ring, String device, List<String> shares, UnaryOperator<Octets> identity) {
     return new AppliedStatement(
         device, ring.hash(), shares, identity.apply(signed(device, ring.hash(), shares)));
+  }
+
+  /** Returns the reply of a machine that may not speak for its device. It is never valid. */
+  public static AppliedStatement unsigned(Ring ring, String device) {
+    return new AppliedStatement(device, ring.hash(), List.of(), Octets.EMPTY);
   }
 
   /** Returns true if an unrevoked device signed this for the ring's current record. */
@@ -67,16 +73,32 @@ public record AppliedStatement(
    */
   public static List<String> awaited(
       Ring ring, Ring.KeySet key, Collection<AppliedStatement> valid) {
-    int revoked = key.n() - holders(ring, key).size();
     // The holders of an ended epoch may never have been sent its commit.
     return Stream.concat(Stream.of(key), KeyEpochs.former(ring, key).stream())
-        .filter(
-            epoch ->
-                silent(ring, epoch, valid).size() + (epoch.equals(key) ? revoked : 0)
-                    >= epoch.record().threshold())
-        .flatMap(epoch -> silent(ring, epoch, valid).stream())
+        .flatMap(
+            epoch -> {
+              List<String> behind = new ArrayList<>(silent(ring, epoch, valid));
+              behind.removeAll(movedOn(ring, key, epoch));
+              int revoked = epoch.n() - holders(ring, epoch).size();
+              return behind.size() + revoked >= epoch.record().threshold()
+                  ? behind.stream()
+                  : Stream.empty();
+            })
         .distinct()
         .toList();
+  }
+
+  /**
+   * Returns the devices that the record shows to have left an epoch: they acknowledged the current
+   * one under an order that started from a later one.
+   */
+  private static List<String> movedOn(Ring ring, Ring.KeySet key, Ring.KeySet epoch) {
+    if (KeyEpochs.former(ring, key).stream()
+        .noneMatch(later -> KeyEpochs.epoch(later) > KeyEpochs.epoch(epoch))) {
+      return List.of();
+    }
+    List<String> absent = KeyEpochs.absent(ring, key.name());
+    return holders(ring, key).stream().filter(device -> !absent.contains(device)).toList();
   }
 
   private static List<String> silent(

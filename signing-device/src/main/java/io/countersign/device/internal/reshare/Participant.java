@@ -54,7 +54,7 @@ import java.util.stream.Stream;
  *     wrong      log                                            Complained
  *     the last   log, journal, the share, journal               Acknowledged
  *     for plain  log; the rest follows Confirm                  Tried
- *   AskApplied   none                                           Applied
+ *   AskApplied   none                                           Applied, unsigned if not listed
  *   Settle       {@link #clean}, log, the old shares, log       Destroyed
  *   AskReceipt   {@link #clean}, log                            Destroyed, if none is left
  * </pre>
@@ -110,17 +110,17 @@ public final class Participant implements AutoCloseable {
   public ReshareMessage answer(ReshareMessage message, Ring ring, Instant now) {
     int highest = 0;
     try {
+      if (message instanceof ReshareMessage.AskApplied) {
+        return new ReshareMessage.Applied(applied(ring), Octets.EMPTY);
+      }
+      PrepareChecks.requireListed(ring, self, storage.restoreId());
       if (message instanceof AskReceipt ask) {
         return receipt(ask.key(), ask.epoch(), List.of(), ring, now);
       }
       if (message instanceof ReshareMessage.Settle settle) {
         return receipt(settle.key(), settle.epoch(), settle.statements(), ring, now);
       }
-      if (message instanceof ReshareMessage.AskApplied) {
-        return new ReshareMessage.Applied(applied(ring), Octets.EMPTY);
-      }
       requireArmed();
-      PrepareChecks.requireListed(ring, self, storage.restoreId());
       ReshareOrder order = order(message.order(), ring, now);
       OrderJournal journal = journal(order);
       highest = journal.highest();
@@ -354,7 +354,16 @@ public final class Participant implements AutoCloseable {
         run.order().id(), run.header().epoch(), run.hash(), id.octets(), signature);
   }
 
+  /**
+   * A copy that no record lists must not speak for its device, which may still run under an earlier
+   * record. It answers all the same, because the reply names the record that it is bound to.
+   */
   private AppliedStatement applied(Ring ring) throws IOException {
+    try {
+      PrepareChecks.requireListed(ring, self, storage.restoreId());
+    } catch (RefusalException unlisted) {
+      return AppliedStatement.unsigned(ring, self);
+    }
     List<String> shares = new ArrayList<>();
     for (Ring.KeySet key : ring.keysOf(self)) {
       if (KeyEpochs.epoch(key) > 0 && isStored(key)) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class RecordDeliveryTest {
   private final TestRing made = TestRing.of(2, 3);
   private final Ring ring = made.freshRing();
+  private final TestResharing resharing = new TestResharing(made);
 
   @Test
   void aRevocationHoldsOnceFewerThanTDevicesCouldLackIt() {
@@ -48,10 +49,39 @@ class RecordDeliveryTest {
     var holders =
         ReshareOrder.holders(ring.configuration(), ring.key(TestRing.MAIN).orElseThrow().record());
     new TestPeople(made).take(ring, RingChange.of(ring).reshare(TestRing.MAIN, 3, holders));
-    new TestResharing(made).commit(ring, TestRing.MAIN);
+    resharing.commit(ring, TestRing.MAIN);
 
     assertThat(RecordDelivery.awaited(ring, List.of(statement("device-1", "device-1"))))
         .containsEntry(TestRing.MAIN, List.of("device-2", "device-3"));
+  }
+
+  @Test
+  void aRevokedHolderOfAnEndedEpochCouldSignWithOneThatLacksTheCommit() {
+    reshareWithoutDevice3();
+    List<AppliedStatement> first = List.of(statement("device-1", "device-1"));
+
+    assertThat(AppliedStatement.awaited(ring, ring.key(TestRing.MAIN).orElseThrow(), first))
+        .containsExactly("device-2");
+  }
+
+  @Test
+  void aDeviceThatTookPartInALaterResharingHasLeftThatEpoch() {
+    reshareWithoutDevice3();
+    new TestPeople(made).take(ring, RingChange.of(ring).refresh(TestRing.MAIN));
+    resharing.commit(ring, TestRing.MAIN);
+    List<AppliedStatement> first = List.of(statement("device-1", "device-1"));
+
+    assertThat(AppliedStatement.awaited(ring, ring.key(TestRing.MAIN).orElseThrow(), first))
+        .isEmpty();
+  }
+
+  private void reshareWithoutDevice3() {
+    var holders =
+        ReshareOrder.holders(ring.configuration(), ring.key(TestRing.MAIN).orElseThrow().record());
+    TestPeople people = new TestPeople(made);
+    people.take(ring, RingChange.of(ring).reshare(TestRing.MAIN, 2, holders.subList(0, 2)));
+    resharing.commit(ring, TestRing.MAIN);
+    people.take(ring, RingChange.of(ring).revoke("device-3"));
   }
 
   private AppliedStatement statement(String device, String signer) {
