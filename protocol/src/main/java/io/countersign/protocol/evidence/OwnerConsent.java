@@ -107,6 +107,18 @@ public final class OwnerConsent {
   }
 
   /**
+   * Returns true if another configuration gives wider access to any key that both have, whether or
+   * not that key asks for consent.
+   */
+  public static boolean widens(Ring ring, Configuration other) {
+    RingView view = ring.view();
+    return !Widening.builds(view, other).isEmpty()
+        || other.keyRecords().stream()
+            .flatMap(key -> ring.key(key.name()).stream())
+            .anyMatch(key -> !key.deleted() && !Widening.of(view, other, key.record()).isEmpty());
+  }
+
+  /**
    * Requires exactly the consents that a change needs.
    *
    * @param signatures in hex, by key name

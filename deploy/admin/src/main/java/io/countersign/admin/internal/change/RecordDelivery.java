@@ -33,10 +33,12 @@ public final class RecordDelivery {
 
   private final Session session;
   private final RingFolder folder;
+  private final Withdrawals withdrawals;
 
   public RecordDelivery(Session session, RingFolder folder) {
     this.session = session;
     this.folder = folder;
+    this.withdrawals = new Withdrawals(session.keys().records().path());
   }
 
   /** Fetches and applies the configuration records that this requester lacks. */
@@ -199,7 +201,15 @@ public final class RecordDelivery {
                 .progress(
                     "key %s could still sign without this change, because %s have not confirmed it: start or upgrade them, then repeat this command"
                         .formatted(key, String.join(", ", devices))));
+    if (awaited.isEmpty()) {
+      withdrawals.confirmed(session.ring());
+    }
     return awaited.isEmpty();
+  }
+
+  /** A repeated command cannot tell which record made its change, so all of them count. */
+  boolean hasUnconfirmedWithdrawal() throws IOException, InterruptedException {
+    return withdrawals.areUnconfirmed(session.ring(), RecordSync.texts(session));
   }
 
   /** Returns, for each key that could sign under an earlier record, the devices that are silent. */

@@ -52,7 +52,6 @@ public final class RingUpdater implements AutoCloseable {
   private UnaryOperator<ConfigurationDiff> shortened = UnaryOperator.identity();
   private List<String> behind = List.of();
   private boolean confirmed;
-  private boolean revokes;
   private Outcome outcome = Outcome.DONE;
 
   /** A change to the current configuration. It must be empty if the ring already has it. */
@@ -135,12 +134,6 @@ public final class RingUpdater implements AutoCloseable {
     whenActive = step;
   }
 
-  /** Lets the change succeed only once no key could sign under an earlier record. */
-  public RingUpdater revoking() {
-    revokes = true;
-    return this;
-  }
-
   /** Lets the change lose these keys for good. */
   public RingUpdater losing(Collection<String> keys) {
     losing.addAll(keys);
@@ -219,7 +212,7 @@ public final class RingUpdater implements AutoCloseable {
 
   /**
    * Has a change signed, and waits until the nodes apply it. An empty change, as when a command is
-   * repeated, succeeds.
+   * repeated, succeeds. One that takes access away is pending while a key could sign without it.
    *
    * @param warnings lines to show and confirm with the difference
    * @param done the message to report on success
@@ -229,6 +222,7 @@ public final class RingUpdater implements AutoCloseable {
     return run(
         () -> {
           Optional<Configuration> wanted = wanted(change);
+          boolean withdraws;
           if (wanted.isEmpty() || drafts.isFinished(ring(), wanted.get())) {
             whenSigned.run();
             if (drafts.finished(ring()).isPresent()) {
@@ -238,6 +232,7 @@ public final class RingUpdater implements AutoCloseable {
                 "nothing was changed, because record %s of ring %s already has this: %s"
                     .formatted(ring().sequence(), ring().name(), done));
             renewLocksOfFinished();
+            withdraws = delivery.hasUnconfirmedWithdrawal();
           } else {
             Configuration before = ring().configuration();
             proposal.signAndSubmit(wanted.get(), warnings, losing, shortened, this::confirm);
@@ -247,8 +242,9 @@ public final class RingUpdater implements AutoCloseable {
                 "record %d of ring %s is active: %s"
                     .formatted(ring().sequence(), ring().name(), done));
             renewLocks(before);
+            withdraws = Withdrawals.since(before, ring());
           }
-          if (revokes && !delivery.awaitStatements()) {
+          if (withdraws && !delivery.awaitStatements()) {
             endWith(Outcome.PENDING);
           }
           drafts.forgetFinished(ring());

@@ -54,9 +54,6 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
    */
   public ChangeResult remove(List<String> named, Optional<Integer> threshold, boolean now)
       throws IOException, InterruptedException {
-    if (now) {
-      updater.revoking();
-    }
     Resharing resharing = new Resharing(updater, home, holders);
     List<String> leaving = named.stream().distinct().map(resharing::device).toList();
     resharing.order().remove(leaving, threshold);
@@ -77,9 +74,6 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
   public ChangeResult replace(
       String old, String typed, boolean now, WordsCheck words, WelcomeFile.Chooser output)
       throws IOException, InterruptedException {
-    if (now) {
-      updater.revoking();
-    }
     Resharing resharing = new Resharing(updater, home, holders);
     List<String> leaving = List.of(resharing.device(old));
     String with = resharing.newcomers(List.of(typed), words, output).get(0);

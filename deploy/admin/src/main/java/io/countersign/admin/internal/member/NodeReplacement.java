@@ -40,9 +40,6 @@ public record NodeReplacement(String file, NodeSettings settings, boolean force)
     if (!force && !PartyChanges.isListed(updater.ring(), request)) {
       Handover.requireAllReachable(updater, request.name());
     }
-    if (request.role() != Role.COORDINATOR) { // That one may be the only way to the devices.
-      updater.revoking();
-    }
     List<String> warnings = new ArrayList<>();
     warnings.add(request.name() + " is out of service until its new keys are installed.");
     if (request.role() == Role.SATELLITE) {

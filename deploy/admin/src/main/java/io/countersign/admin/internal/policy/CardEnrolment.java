@@ -49,9 +49,8 @@ public record CardEnrolment(List<EnrolmentFile> files, RingChange change, String
             + (changes.givesRights() ? " can approve" : " can be named for a key"));
   }
 
-  /** Replaces a card. The updater then succeeds only once the old card counts for no key. */
+  /** Replaces a card. */
   public static CardEnrolment replacing(RingUpdater updater, EnrolmentFile file, Instant until) {
-    updater.revoking();
     return new CardEnrolment(
         List.of(file),
         new ApproverChanges(updater.ring()).replaceCard(file, until).change(),

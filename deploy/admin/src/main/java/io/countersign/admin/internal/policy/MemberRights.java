@@ -17,7 +17,7 @@ public final class MemberRights {
   /** Revokes a party or an approver. It is done once no key could sign without the revocation. */
   public static ChangeResult revoke(RingUpdater updater, String name)
       throws IOException, InterruptedException {
-    return updater.revoking().apply(ring -> Changes.revoke(ring, name), name + " is revoked");
+    return updater.apply(ring -> Changes.revoke(ring, name), name + " is revoked");
   }
 
   /** Revokes a delegation, named by its id or a unique prefix of it. */
@@ -27,12 +27,9 @@ public final class MemberRights {
         id.matches("[0-9a-f]{64}")
             ? id
             : DelegationIds.one(id, updater.session().api().delegations(), DelegationView::id).id();
-    return updater
-        .revoking()
-        .apply(
-            ring ->
-                RingChange.of(ring).policy(policy -> policy.delegations(all -> all.revoke(whole))),
-            "delegation " + whole + " is revoked");
+    return updater.apply(
+        ring -> RingChange.of(ring).policy(policy -> policy.delegations(all -> all.revoke(whole))),
+        "delegation " + whole + " is revoked");
   }
 
   /** Sets a key's quorum at some of its devices, or at all if none is named. */

@@ -69,7 +69,7 @@ public final class RightsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (RingUpdater updater = change.open(options).revoking()) {
+    try (RingUpdater updater = change.open(options)) {
       boolean forApprover = !devices.isEmpty() || title.isPresent() || localClass.isPresent();
       boolean isRequester = MemberRights.isRequester(updater.ring(), name);
       if (isRequester ? forApprover : person.isPresent()) {
