@@ -20,7 +20,7 @@ for round in 1 2; do
   [ ! -e "$work/full-$round-$n.sig" ] || fail "a signature without its record"
   until_true 20 more cobalt 'cobalt does nothing: its log cannot be written (No space left on device)' "$halts"
   halts=$(count cobalt 'cobalt does nothing: its log cannot be written (No space left on device)')
-  says_why() { "$countersign" status >"$work/status" && grep -qE "^  cobalt +halted: its log cannot be written \(No space left on device\)$" "$work/status"; }
+  says_why() { "$countersign" status --all >"$work/status" && grep -qE "^  cobalt +halted: its log cannot be written \(No space left on device\)$" "$work/status"; }
   until_true 60 says_why
   "$countersign" status --format json | tr -d ' \n' | grep -o '"name":"cobalt"[^}]*' | has_line '"state":"halted"' || fail "status --format json does not say that cobalt is halted"
   rm "$log/filler"

@@ -59,38 +59,6 @@ tests:
 
   - interval: 1m
     input_series:
-      - series: countersign_device_state{cluster="a", device="amber", state="up"}
-        values: 1+0x29 stale
-      - series: countersign_device_state{cluster="a", device="amber", state="down"}
-        values: _x30 1+0x70
-      - series: countersign_device_state{cluster="a", device="basalt", state="revoked"}
-        values: 1+0x29 1+0x70
-    alert_rule_test:
-      - {eval_time: 29m, alertname: CountersignDeviceUnavailable, exp_alerts: []}
-    promql_expr_test:
-      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignDeviceUnavailable", alertstate="firing"})
-        eval_time: 50m
-        exp_samples:
-          - {labels: '{cluster="a", device="amber", state="down"}', value: 1}
-
-  - interval: 1m
-    input_series:
-      - series: countersign_agent_up{cluster="a", agent="ada"}
-        values: 1+0x29 0+0x70
-      - series: countersign_card_not_after_seconds{cluster="a", agent="ada"}
-        values: 8553600+0x29 8553600+0x70
-      - series: countersign_agent_up{cluster="a", agent="revoked"}
-        values: 0+0x29 0+0x70
-    alert_rule_test:
-      - {eval_time: 29m, alertname: CountersignApproverUnavailable, exp_alerts: []}
-    promql_expr_test:
-      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignApproverUnavailable", alertstate="firing"})
-        eval_time: 50m
-        exp_samples:
-          - {labels: '{cluster="a", agent="ada"}', value: 1}
-
-  - interval: 1m
-    input_series:
       - series: countersign_key_margin{cluster="a", key="main"}
         values: 0+0x29 -1+0x70
     alert_rule_test:
@@ -114,54 +82,6 @@ tests:
         eval_time: 50m
         exp_samples:
           - {labels: '{cluster="a", key="main"}', value: 1}
-
-  - interval: 1m
-    input_series:
-      - series: countersign_key_approvers_indispensable{cluster="a", key="main"}
-        values: 0+0x29 2+0x70
-    alert_rule_test:
-      - {eval_time: 29m, alertname: CountersignKeyDependsOnApprover, exp_alerts: []}
-    promql_expr_test:
-      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignKeyDependsOnApprover", alertstate="firing"})
-        eval_time: 50m
-        exp_samples:
-          - {labels: '{cluster="a", key="main"}', value: 1}
-
-  - interval: 1m
-    input_series:
-      - series: countersign_key_approver_margin{cluster="a", key="main", device="amber"}
-        values: 0+0x29 -1+0x70
-    alert_rule_test:
-      - {eval_time: 29m, alertname: CountersignDeviceWithoutQuorum, exp_alerts: []}
-    promql_expr_test:
-      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignDeviceWithoutQuorum", alertstate="firing"})
-        eval_time: 50m
-        exp_samples:
-          - {labels: '{cluster="a", key="main", device="amber"}', value: 1}
-
-  - interval: 1m
-    input_series:
-      - series: countersign_record_promised_devices{cluster="a"}
-        values: 0+0x9 2+0x20
-    alert_rule_test:
-      - {eval_time: 15m, alertname: CountersignRecordUnfinished, exp_alerts: []}
-    promql_expr_test:
-      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignRecordUnfinished", alertstate="firing"})
-        eval_time: 25m
-        exp_samples:
-          - {labels: '{cluster="a"}', value: 1}
-
-  - interval: 1m
-    input_series:
-      - series: countersign_copy_restorable{cluster="a", party="amber", kind="backup"}
-        values: 1+0x29 0+0x70
-    alert_rule_test:
-      - {eval_time: 29m, alertname: CountersignBackupUnusable, exp_alerts: []}
-    promql_expr_test:
-      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignBackupUnusable", alertstate="firing"})
-        eval_time: 95m
-        exp_samples:
-          - {labels: '{cluster="a", party="amber", kind="backup"}', value: 1}
 
   - interval: 1m
     input_series:
@@ -334,20 +254,6 @@ tests:
         eval_time: 50m
         exp_samples:
           - {labels: '{cluster="a", node="amber"}', value: 1}
-
-  - interval: 1m
-    input_series:
-      - series: countersign_device_state{cluster="a", device="amber", state="up"}
-        values: 1+0x29 stale
-      - series: countersign_device_state{cluster="a", device="amber", state="no-shares"}
-        values: _x30 1+0x70
-    alert_rule_test:
-      - {eval_time: 29m, alertname: CountersignDeviceDisarmed, exp_alerts: []}
-    promql_expr_test:
-      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignDeviceDisarmed", alertstate="firing"})
-        eval_time: 50m
-        exp_samples:
-          - {labels: '{cluster="a", device="amber"}', value: 1}
 
   - interval: 1m
     input_series:
@@ -566,3 +472,45 @@ tests:
         eval_time: 50m
         exp_samples:
           - {labels: '{key="acme"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - series: countersign_finding{cluster="a", cause="key-lost", state="lost", subject="main"}
+        values: _x30 1+0x70
+      - series: countersign_finding{cluster="a", cause="expiry", state="advice", subject="expiry"}
+        values: 1+0x100
+    alert_rule_test:
+      - {eval_time: 29m, alertname: CountersignLost, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignLost", alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{cluster="a", cause="key-lost", subject="main"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - series: countersign_finding{cluster="a", cause="lock-lost", state="needs-step", subject="main"}
+        values: _x30 1+0x70
+      - series: countersign_finding{cluster="a", cause="expiry", state="advice", subject="expiry"}
+        values: 1+0x100
+    alert_rule_test:
+      - {eval_time: 29m, alertname: CountersignNeedsStep, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignNeedsStep", alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{cluster="a", cause="lock-lost", subject="main"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - series: countersign_finding{cluster="a", cause="lock-behind", state="advice", subject="main"}
+        values: _x30 1+0x70
+      - series: countersign_finding{cluster="a", cause="expiry", state="advice", subject="expiry"}
+        values: 1+0x100
+    alert_rule_test:
+      - {eval_time: 29m, alertname: CountersignAdvice, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignAdvice", alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{cluster="a", cause="lock-behind", subject="main"}', value: 1}

@@ -217,6 +217,27 @@ stop_load() {
 
 # is NAME STATE: status shows a device or approver so.
 is() { json ".. | objects | select(.name == \"$1\" and .state == \"$2\")" cs status; }
+# finds CAUSE SUBJECT: status and doctor have this finding, and no other of that cause. What status printed is in 'said'.
+finds() {
+  local filter="[.findings[] | select(.cause == \"$1\") | .subject] == [\"$2\"]"
+  eventually json "$filter" cs status
+  must jq -en "input | $filter" <(cs doctor --format json || true)
+  must cs status
+}
+# cure CAUSE [OPTION...]: runs the commands of that finding's cure as printed, except conditional ones. The ring is then good.
+cure() {
+  local words
+  cs status --format json | jq -r ".findings[] | select(.cause == \"$1\").cure[] | select(.condition == \"\").command | join(\" \")" >cure
+  has cure .
+  while read -ra words <&3; do must cs "${words[@]}" "${@:2}"; done 3<cure
+  eventually json "all(.findings[]; .cause != \"$1\" and .state == \"advice\")" cs status
+}
+# metrics: prints the coordinator's, with the token in monitor.token and the certificate in coordinators.pem.
+metrics() {
+  local port
+  port=$(sed -n 's/^ *api { host = "127.0.0.1", port = \([0-9]*\) }.*/\1/p' "$nodes/coordinator/node.conf")
+  curl -sS --cacert coordinators.pem -H "Authorization: Bearer $(cat monitor.token)" "https://127.0.0.1:$port/v1/metrics"
+}
 # await_up NAME...: a coordinator shows a node as up for 2 seconds after its death, so that time passes first.
 await_up() {
   local name
@@ -446,7 +467,7 @@ signs_as_openssl() {
   must cmp "$file.sig" whole.sig
   must cmp "$1.pem" <(openssl pkey -in "$2" -pubout)
   says 0 'existed whole once' cs key public "$1"
-  says 0 " $1 .*imported" cs status
+  says 0 " $1 .*imported" cs status --all
   has said "$1/$3"
 }
 

@@ -51,7 +51,7 @@ await_held_keys() {
 locks_follow() { eventually no_lock_is_behind; }
 no_lock_is_behind() { cs status >shown && ! grep 'countersign key unlock' shown; }
 # locks KEY PATTERN: status comes to show that line for the key's locks.
-locks() { soon 0 "key $1, unlock $2" cs status; }
+locks() { soon 0 "key $1, unlock $2" cs status --all; }
 # copy_yields DEVICE: prints the keys whose shares a copy of its directory and its passphrase open.
 copy_yields() {
   rm -rf copy

@@ -214,6 +214,10 @@ export class MockRing {
         name, role: DEVICES[at] ? 'device' : name, site: texts.at(-at) ?? ['north', 'south', 'west'][(at >> 1) % 3], answerMillis: at === 2 ? 3e5 : 400, heartbeatMillis: at === 2 ? 3e5 : 900,
       })),
       margins: ['swa', 'release'].map((key) => ({ key, devices: DEVICES, threshold: 3, spare: 1, needed: texts })),
+      findings: [`device ${DEVICES[2]}`, ...texts].map((subject, at) => ({
+        subject, state: 'needs-step', text: at ? subject : 'does not answer',
+        cure: [{ command: ['node', 'start', at ? subject : DEVICES[2]], action: '', node: '', approvers: '', condition: '' }],
+      })),
     };
   }
 }

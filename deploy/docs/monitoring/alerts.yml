@@ -1,5 +1,34 @@
 # Prometheus alert rules for Countersign: see ../operate/operating.md#prometheus-and-grafana. The annotation "manual" names a page of this manual.
 groups:
+  - name: countersign-findings
+    rules:
+      - alert: CountersignLost
+        expr: max by (cluster, cause, subject) (countersign_finding{state="lost"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Lost for good: {{ $labels.subject }} ({{ $labels.cause }}).'
+          description: '"countersign status" prints the cure.'
+          manual: operate/operating.md#findings
+
+      - alert: CountersignNeedsStep
+        expr: max by (cluster, cause, subject) (countersign_finding{state="needs-step"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Does not work: {{ $labels.subject }} ({{ $labels.cause }}).'
+          description: '"countersign status" prints the cure.'
+          manual: operate/operating.md#findings
+
+      - alert: CountersignAdvice
+        expr: max by (cluster, cause, subject) (countersign_finding{state=~"advice|unknown", cause!~".*expiry|resharing"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'At risk: {{ $labels.subject }} ({{ $labels.cause }}).'
+          description: '"countersign status" prints the cure.'
+          manual: operate/operating.md#findings
+
   - name: countersign-nodes
     rules:
       - alert: CountersignNotScraped
@@ -40,27 +69,6 @@ groups:
           description: 'Free or repair its disk. It resumes by itself.'
           manual: operate/recovery.md#a-disk-is-full-or-failing
 
-      - alert: CountersignDeviceUnavailable
-        expr: max by (cluster, device, state) (countersign_device_state{state=~"down|halted|record-differs"})
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: 'Device {{ $labels.device }} is in state {{ $labels.state }}.'
-          description: 'Run "countersign doctor" on its machine.'
-          manual: operate/operating.md#device-states
-
-      - alert: CountersignApproverUnavailable
-        # A revoked approver is down for good, but has no card expiry.
-        expr: |
-          max by (cluster, agent) (countersign_agent_up) == 0
-          and on (cluster, agent) countersign_card_not_after_seconds
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: 'Approver {{ $labels.agent }} cannot be asked.'
-          description: '"countersign status" says whether their node is down or halted, or their card is locked or expired.'
-          manual: operate/operating.md#margin
-
   - name: countersign-margins
     rules:
       - alert: CountersignKeyCannotSign
@@ -78,26 +86,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'One more lost device and key {{ $labels.key }} cannot sign.'
-          description: 'Bring back the devices that "countersign status" names, or add one.'
+          description: '"countersign status" prints the cure.'
           manual: operate/operating.md#margin
-
-      - alert: CountersignKeyDependsOnApprover
-        expr: max by (cluster, key) (countersign_key_approvers_indispensable) > 0
-        for: 15m
-        labels: {severity: warning}
-        annotations:
-          summary: 'The loss of one approver would stop key {{ $labels.key }}.'
-          description: '"countersign status" names them. Enrol another approver.'
-          manual: administer/people.md#add-people
-
-      - alert: CountersignDeviceWithoutQuorum
-        expr: min by (cluster, key, device) (countersign_key_approver_margin) < 0
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: 'Device {{ $labels.device }} has too few approvers for key {{ $labels.key }}.'
-          description: 'Start their node, renew their cards, or enrol another approver.'
-          manual: administer/people.md#rights-and-quorums
 
       - alert: CountersignResharingStuck
         expr: max by (cluster, key) (countersign_key_resharing) == 1
@@ -107,24 +97,6 @@ groups:
           summary: 'The resharing of key {{ $labels.key }} has been pending for an hour.'
           description: '"countersign status" says what it waits for.'
           manual: administer/devices.md#what-happens
-
-      - alert: CountersignRecordUnfinished
-        expr: max by (cluster) (countersign_record_promised_devices) > 0
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: A change of the ring was signed by some devices and never applied.
-          description: 'They sign no other change. Run "countersign ring take --promised".'
-          manual: operate/recovery.md#a-signed-change-was-never-applied
-
-      - alert: CountersignBackupUnusable
-        expr: max by (cluster, party, kind) (countersign_copy_restorable) == 0
-        for: 1h
-        labels: {severity: warning}
-        annotations:
-          summary: 'No {{ $labels.kind }} of {{ $labels.party }} could be restored.'
-          description: '"countersign backup list" says why. Run "countersign backup {{ $labels.party }}".'
-          manual: operate/backups.md#stale-backups
 
   - name: countersign-expiries
     rules:
@@ -262,15 +234,6 @@ groups:
           summary: 'Device {{ $labels.node }} has heard too few heartbeat sources for {{ $value | humanizeDuration }}.'
           description: 'Check that the sources run, that their datagrams arrive, and that the clocks agree.'
           manual: setup/heartbeats.md#what-counts-as-a-heartbeat
-
-      - alert: CountersignDeviceDisarmed
-        expr: max by (cluster, device) (countersign_device_state{state="no-shares"})
-        for: 2m
-        labels: {severity: warning}
-        annotations:
-          summary: 'Device {{ $labels.device }} is disarmed, or has no usable share.'
-          description: 'Its audit log says why: heartbeats, satellites, a threat rule, its build or damaged shares.'
-          manual: operate/operating.md#device-states
 
       - alert: CountersignErasurePending
         # Also for a device that does not answer, since it may be running behind a broken link.

@@ -20,7 +20,7 @@ for mode in parallel serial; do signs --mode $mode; done
 stop_nodes basalt-server
 waiting=$(document)
 soon 5 '' cs sign "$waiting" --wait 2
-soon '[12]' 'message server basalt-server: its device answers only through it' cs doctor
+soon '[12]' 'start.*basalt-server' cs doctor
 start_nodes basalt-server
 eventually cs sign "$waiting" --wait 10
 verifies "$waiting"

@@ -23,8 +23,8 @@ lose amber
 lose basalt
 # The backup of amber has the passphrase that lay outside its directory.
 rm "$work/credentials/amber.shares"
-soon 0 'key main cannot sign\|devices 1 of 3' cs status
-soon '[12]' "key main cannot sign.*'countersign backup restore' with the backup of amber, basalt" cs doctor
+soon '[12]' 'device basalt: does not answer.*main.* cannot sign' cs doctor
+has said 'backup restore FILE.*custodians of the backup of amber'
 with_cards north
 says 3 'needs 2 of its custodians' cs backup restore usb/* "${cards[@]}"
 absent "$nodes/amber"
@@ -36,10 +36,14 @@ says 0 '"node-rollback-accepted".*restored from backup' entries amber
 
 # The restore has refreshed the shares.
 must json 'all(.state == "stale")' cs backup list
-says 0 'amber .*stale.*countersign backup amber' cs status
+
 says 3 'is stale' cs backup verify "$basalt"
-says '[12]' "backup of amber: is stale.*run 'countersign backup amber'" cs doctor
-must cs backup amber basalt -o renewed
+finds backup-due backups
+has said 'NEEDS A STEP: backups: backup of amber, basalt: stale'
+must cs member token create backups --output monitor.token
+cs member token certificates >coordinators.pem
+says 0 '^countersign_finding{cause="backup-due",state="needs-step",subject="backups"} 1' metrics
+cure backup-due -o renewed
 eventually cs doctor
 # A timer may repeat that command: it needs a record only for a copy that is stale.
 says 0 'nothing was changed' cs backup amber -o renewed
@@ -50,7 +54,11 @@ must cs member add "$people/west.enrol" --device amber --no-key --accept-enrolme
 rm "$people/west.card"
 new_card west
 must cs member replace-card "$people/west.enrol" --accept-enrolments
-soon 0 "backup of amber: .*former card of west.*run 'countersign backup amber'" cs doctor
-must cs backup amber basalt -o renewed
-eventually cs doctor
-lacks said 'backup of'
+finds backup-due backups
+has said 'former card of west'
+cure backup-due -o renewed
+# That custodian leaves.
+must cs member revoke west
+finds backup-due backups
+has said 'countersign backup amber basalt --custodians north,south --need 2'
+cure backup-due -o renewed

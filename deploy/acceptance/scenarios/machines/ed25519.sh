@@ -5,7 +5,7 @@ mkdir -m 700 "$GNUPGHOME"
 says 1 'needs an RSA key' cs key add stamps --type ed25519 --purpose timestamp
 must cs key add ed --type ed25519 --purpose document,x509,crl,ocsp --wait "$limit"
 says 0 'ed (2-of-3, Ed25519) had no dealer' cs ring ceremony verify "$(newest "$COUNTERSIGN_HOME"/ceremonies/*/transcript)"
-says 0 ' ed .* Ed25519 ' cs status
+says 0 ' ed .* Ed25519 ' cs status --all
 for form in pem jwk ssh minisign; do must cs key public ed --as $form -o ed.$form; done
 must cs key public ed --as openpgp --user-id 'Example <release@example.org>' -o ed.openpgp
 ed() { must cs sign "$@" --key ed --wait "$limit"; }

@@ -13,7 +13,7 @@ for machine in {amber,cobalt}-{1,2}; do
   eventually cs node configure "agents-${machine%-*}" "${cards[@]}"
 done
 must cs key settings pair --unlock request --wait "$limit"
-soon 0 'key pair, unlock request; locked' cs status
+soon 0 'key pair, unlock request; locked' cs status --all
 signs_with pair
 says 3 'lose key pair for good.*--lose-key pair' cs member revoke amber-1 --yes
 must grep -rq unlock-answered "$nodes/agents-amber/log"

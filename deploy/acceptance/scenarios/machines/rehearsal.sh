@@ -3,7 +3,7 @@
 # passphrase in a credential directory and in SoftHSM2, and take part in a refresh.
 separate amber
 await_up amber
-soon 0 'epoch 0, margin 1: key main can lose 1 device' cs status
+soon 0 'epoch 0, margin 1: key main can lose 1 device' cs status --all
 soon 0 '^[0-9]* proved$' cs ring rehearse
 has said 'proved  device  cobalt  *swa/' 'proved  machine'
 says 0 'lies beside the shares' cs doctor
@@ -18,10 +18,10 @@ cp intact "$share"
 
 says 1 'is running' cs node move-passphrase amber --to-credential "$work/credentials/amber.shares"
 kill_nodes amber
-soon 0 'margin 0: one more loss and key main cannot sign' cs status
+soon 0 'margin 0: one more loss and key main cannot sign' cs status --all
 says 2 'failed  device  amber' cs ring rehearse --key main
 has said 'proved  device  cobalt'
-says 2 'one more loss and key main cannot sign' cs doctor
+says 2 'device amber: does not answer; one more loss and keys\? .*main' cs doctor
 
 says 0 LoadCredential=amber.shares: cs node move-passphrase amber --to-credential "$work/credentials/amber.shares"
 stop_nodes cobalt
@@ -33,9 +33,9 @@ says 1 'wrong PIN' cs node move-passphrase cobalt --to-token "$token" --pin-file
 says 0 'is destroyed' cs node move-passphrase cobalt --to-token "$token" --pin-file "$work/cobalt.pin"
 absent "$nodes"/{amber,cobalt}/keys/shares.passphrase
 start_nodes amber cobalt
-soon 0 'margin 1: key main' cs status
+soon 0 'margin 1: key main' cs status --all
 soon 0 'only the device.s unit has the credential' cs doctor
 [ "$(grep -c 'lies beside' said)" -eq 1 ] || fail "only basalt's passphrase is beside its shares: $(cat said)"
 says 0 'signed receipts' cs key refresh main --wait "$limit"
-soon 0 'epoch [1-9][0-9]*, margin 1: key main' cs status
+soon 0 'epoch [1-9][0-9]*, margin 1: key main' cs status --all
 soon 0 '^[0-9]* proved$' cs ring rehearse

@@ -49,7 +49,8 @@ says 6 forked cs audit verify "$nodes/basalt" --witness "$nodes/agents-basalt"
 
 # A refresh cannot end without cobalt. The advice of doctor ends it.
 soon 5 'stands still' cs key refresh main --wait 1
-soon 2 'resharing of key main: stands still.*cobalt (down: start it)' cs doctor
+soon 2 'device cobalt: does not answer.*the resharing of key main stands still' cs doctor
+has said 'countersign node start cobalt'
 start_nodes cobalt
 says 0 'key main is in epoch' cs key refresh main --wait "$limit"
 await_up cobalt

@@ -36,7 +36,7 @@ watch=$!
 eventually grep -q 'is current' watch.log
 must cs key refresh main --wait "$limit"
 eventually grep -q "at record $(cs status --format json | jq .record)$" watch.log
-soon 0 'on spare  current$' cs status
+soon 0 'on spare  current$' cs status --all
 kill $feed
 wait $feed || true
 echo damaged >hot/amber.hot-standby

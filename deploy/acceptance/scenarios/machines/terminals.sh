@@ -18,7 +18,7 @@ CREDENTIALS_DIRECTORY=$work/credentials says 0 'ONE PROCESS' cs up --one-process
 
 head -c 3000 /dev/urandom >charter.pdf
 id=$(ask sign charter.pdf)
-soon 0 'waits for ada, alan, anna' cs status
+soon 0 'waits for ada, alan, anna' cs status --all
 for name in ada alan; do
   says 0 "^$id  open  .*charter.pdf, 3000 bytes" terminal $name inbox
   terminal $name inbox "$id" --output $name/read.pdf 2>said | grep -v '^state\|^device\|^approv' >$name.sheet
@@ -54,8 +54,6 @@ stop_and_start_nodes agents-amber agents-cobalt
 # A monitor has only an access token and the coordinator's certificate.
 must cs member token create monitor --output monitor.token
 cs member token certificates >coordinators.pem
-port=$(sed -n 's/^ *api { host = "127.0.0.1", port = \([0-9]*\) }.*/\1/p' "$nodes/coordinator/node.conf")
-metrics() { curl -sS --cacert coordinators.pem -H "Authorization: Bearer $(cat monitor.token)" "https://127.0.0.1:$port/v1/metrics"; }
 soon 0 '^countersign_node_log_head_seconds{' metrics
 must cs member token end monitor
 says 0 bad-token metrics

@@ -17,8 +17,8 @@ boot hub "${holders[@]}"
 await_up "${holders[@]}"
 share_connection
 
-says 0 'hub is an interim coordinator' cs status
-says '[12]' 'hub is an interim coordinator' cs doctor
+says 0 'hub: is an interim coordinator' cs status
+says '[12]' 'hub: is an interim coordinator' cs doctor
 file=$(document)
 people_sign "$file" --key main
 verifies "$file"

@@ -5,7 +5,8 @@ for device in basalt emerald; do says 0 "$device is in" on $device backup seal $
 must cs node welcome --output ring.welcome
 pin=$(fingerprint cobalt)
 destroy basalt emerald
-soon '[1-9]' 'key main: .*needs 3' cs doctor
+soon '[12]' 'device basalt: does not answer.*main.* cannot sign' cs doctor
+has said 'backup restore FILE.*custodians of the backup of basalt'
 
 with_cards dee fay
 tickets=()

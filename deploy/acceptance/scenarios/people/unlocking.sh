@@ -11,7 +11,7 @@ yields nightly
 id=$(ask key refresh swa)
 says 0 'also unlocks the share of key swa' at ada approve "$id" --yes
 reboot_nodes amber basalt
-soon 0 'ada must approve again, to unlock amber, basalt' cs status
+soon 0 'ada must approve again, to unlock amber, basalt' cs status --all
 approve "$id" dee ada
 says 0 'key swa is in epoch' cs key refresh swa --wait "$limit"
 

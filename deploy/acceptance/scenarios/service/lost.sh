@@ -62,7 +62,7 @@ says 0 '^invoices  *4  *current' cs service key list --node $node
 # The root key rotates. The store that is rescued below is still under the retired one.
 must cs service key rotate-root --domain shared --yes
 says 3 'nothing was rotated' cs service key rotate-root --domain shared --yes
-says 0 'root key of domain shared is unfinished' cs status
+says 0 'root key of domain shared: its rotation is unfinished' cs status
 eventually health '.state == "sealed"'
 unseals
 encrypts local:demo fifth.jwe

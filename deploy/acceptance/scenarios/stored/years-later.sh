@@ -4,7 +4,7 @@ ring=$COUNTERSIGN_HOME/rings/embedded
 set_clock $(($(date +%s) + 1095 * 86400))
 must cs up --one-process --wait 600
 says 3 'cards have expired.*countersign ring renew --all' cs sign "$(document)" --wait 60
-says 0 'warning: the cards of .* expired on .*countersign ring renew --all' cs status
+says 0 'expiry: the cards of .* expired on .*countersign ring renew --all' cs status
 says 1 'the TLS certificates of .* expired on .*countersign ring renew --all' cs doctor
 says 3 '' cs admin revoke cleo
 

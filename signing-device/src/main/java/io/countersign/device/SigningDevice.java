@@ -46,6 +46,7 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -439,10 +440,13 @@ public final class SigningDevice {
   }
 
   private DeviceProtocol report(Effect.Report report) {
+    List<String> ready = locks.ready();
+    List<DeviceProtocol.AlarmCount> alarms = new ArrayList<>(setup.gate().raised());
+    new DeviceConditions(setup, locks).find(ready).forEach(one -> alarms.add(one.alarm()));
     return new DeviceProtocol.DeviceState(
         report.id(),
         setup.name(),
-        locks.ready(),
+        ready,
         setup.vault().engine().name(),
         setup.vault().engine().eraseGuarantee(),
         setup.ring().sequence(),
@@ -454,7 +458,7 @@ public final class SigningDevice {
         ResidentMemory.bytes(),
         setup.gate().silentMillis(),
         List.of(),
-        setup.gate().raised());
+        alarms);
   }
 
   /** Halts the device: nothing may happen without a log entry (I7). */

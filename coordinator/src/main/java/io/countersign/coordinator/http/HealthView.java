@@ -3,6 +3,9 @@ package io.countersign.coordinator.http;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.Assessment;
+import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.assessment.Margin;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -12,29 +15,27 @@ import java.util.stream.Collectors;
  *
  * @param status {@code ready}; {@code halted}: it accepts nothing; {@code disarmed}: a key has too
  *     few devices because some are disarmed; {@code waiting-for-quorum}: a key has too few devices
+ *     with a usable share and a quorum
  * @param detail a readable explanation; empty when ready
  */
 record HealthView(String status, String detail) {
   private static final String READY = "ready";
 
-  static HealthView of(StatusView status) {
+  static HealthView of(Facts facts) {
+    StatusView status = facts.reports().orElseThrow().status();
     if (!status.halted().isEmpty()) {
       return new HealthView("halted", status.halted());
     }
-    List<StatusView.KeyView> lacking =
-        status.keys().stream()
-            .filter(key -> !key.text().equals("deleted") && key.usable() < key.threshold())
-            .toList();
+    // A share that people must still unlock counts, because they need this coordinator for that.
+    List<Margin> lacking =
+        Assessment.of(facts).margins().stream().filter(one -> one.spare() < 0).toList();
     if (lacking.isEmpty()) {
       return new HealthView(READY, "");
     }
-    String detail =
-        lacking.stream()
-            .map(key -> "key %s: %s, needs %d".formatted(key.name(), key.text(), key.threshold()))
-            .collect(Collectors.joining("; "));
+    String detail = lacking.stream().map(Margin::text).collect(Collectors.joining("; "));
     long closed =
         status.devices().stream().filter(device -> device.state().equals("no-shares")).count();
-    boolean disarmed = lacking.stream().anyMatch(key -> key.usable() + closed >= key.threshold());
+    boolean disarmed = lacking.stream().anyMatch(margin -> margin.spare() + closed >= 0);
     return new HealthView(disarmed ? "disarmed" : "waiting-for-quorum", detail);
   }
 

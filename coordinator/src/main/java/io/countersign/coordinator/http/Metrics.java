@@ -5,8 +5,8 @@ import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.custody.RecordProgress;
-import io.countersign.coordinator.internal.status.Margin;
+import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
@@ -43,15 +43,15 @@ final class Metrics {
   }
 
   /** Returns the metrics of the keys that need the configuration record. */
-  static List<MetricSnapshot> ofKeys(StatusView status, Ring ring) {
-    List<Margin> margins = Margin.of(status, ring);
+  static List<MetricSnapshot> ofKeys(List<Margin> margins, Facts.Reports reports, Ring ring) {
+    StatusView status = reports.status();
     Function<Margin, Labels> key = margin -> Labels.of("key", margin.key());
     Instant now = Instant.ofEpochSecond(status.time());
     return List.of(
         gauge(
             "countersign_key_approver_margin",
             "Approvers of a key that a device can still lose; negative if it has no quorum.",
-            Margin.ofApprovers(status, ring),
+            Margin.ofApprovers(status, reports.locks(), ring),
             one -> Labels.of("key", one.key(), "device", one.device()),
             Margin.Approvers::spare),
         gauge(
@@ -86,14 +86,14 @@ final class Metrics {
             copy -> copy.restorable() ? 1 : 0));
   }
 
-  static List<MetricSnapshot> ofProgress(RecordProgress progress) {
+  static List<MetricSnapshot> ofPromises(List<String> devices) {
     return List.of(
         gauge(
             "countersign_record_promised_devices",
             "Devices that gave a partial signature for a next record, and sign no other.",
-            List.of(progress),
+            List.of(devices),
             one -> Labels.EMPTY,
-            one -> one.bound().size()));
+            List::size));
   }
 
   /** Returns the limits of the given guards. */

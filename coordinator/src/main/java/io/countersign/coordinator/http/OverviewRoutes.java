@@ -12,7 +12,6 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.RequestView;
-import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.status.Activity;
 import io.countersign.coordinator.internal.status.Expiries;
 import io.countersign.coordinator.internal.status.Overview;
@@ -27,7 +26,11 @@ import java.util.concurrent.CompletionStage;
  * and no signature.
  */
 record OverviewRoutes(
-    HttpSetup setup, Asker asker, DelegationRoutes delegations, CaRoutes authority) {
+    HttpSetup setup,
+    Asker asker,
+    FactFinder facts,
+    DelegationRoutes delegations,
+    CaRoutes authority) {
   private static final int PAGE_MAX = 200;
 
   /**
@@ -50,11 +53,11 @@ record OverviewRoutes(
   }
 
   private CompletionStage<HttpResponse> ring() {
-    return asker
-        .ask((ActorRef<StatusView> to) -> new CoordinatorCommand.GetStatus("", to))
+    return facts
+        .all("")
         .thenCombine(
             asker.ask(CoordinatorCommand.GetTally::new),
-            (status, counts) -> Overview.of(status, counts.nodes(), setup.ring().snapshot()))
+            (found, counts) -> Overview.of(found, counts.nodes()))
         .thenApply(Routes::ok);
   }
 

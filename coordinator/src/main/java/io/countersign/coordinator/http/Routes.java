@@ -92,6 +92,7 @@ final class Routes {
   private final CaRoutes authority;
   private final AttachmentRoutes attachments;
   private final OverviewRoutes overview;
+  private final FactFinder facts;
   private final MetricsRoute metrics;
   private final Optional<SealedRoutes> sealed;
   private final JobRoutes jobs;
@@ -126,8 +127,9 @@ final class Routes {
     this.logHead = new LogHeadRoute(ring, asker, bodies);
     this.rehearsal = new RehearsalRoutes(asker, bodies, calls);
     this.tokens = new TokenRoutes(setup, asker, bodies);
-    this.overview = new OverviewRoutes(setup, asker, delegations, authority);
-    this.metrics = new MetricsRoute(ring, asker, CaService.get(system), delegations, tokens);
+    this.facts = new FactFinder(setup, asker, tokens);
+    this.overview = new OverviewRoutes(setup, asker, facts, delegations, authority);
+    this.metrics = new MetricsRoute(ring, asker, facts, CaService.get(system), delegations);
     this.sealed =
         agreement
             .map(
@@ -366,7 +368,7 @@ final class Routes {
   }
 
   private CompletionStage<HttpResponse> health(String requester) {
-    return ask(requester).thenApply(view -> HealthView.of(view).response());
+    return facts.ofNodes(requester).thenApply(found -> HealthView.of(found).response());
   }
 
   private CompletionStage<StatusView> ask(String requester) {

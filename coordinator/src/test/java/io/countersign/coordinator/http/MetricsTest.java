@@ -3,9 +3,13 @@ package io.countersign.coordinator.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.CountsView;
+import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
-import io.countersign.coordinator.internal.custody.RecordProgress;
+import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingMetric;
+import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
@@ -101,7 +105,11 @@ class MetricsTest {
     StatusView status =
         status(device("amber", "up", new StatusView.AlarmView("locked-out", "warning", 1)))
             .halted("the disk is full");
-    List<MetricSnapshot> more = new ArrayList<>(Metrics.ofKeys(status, ring));
+    Facts.Reports reports =
+        new Facts.Reports(status, new LocksView(List.of()), List.of(), List.of());
+    List<MetricSnapshot> more =
+        new ArrayList<>(Metrics.ofKeys(Margin.of(status, ring), reports, ring));
+    more.add(FindingMetric.of(List.of(Finding.of("cause", "key main", Finding.State.LOST, ""))));
     more.addAll(
         Metrics.ofGuards(
             List.of(GuardPolicy.of("device-1", erasing), GuardPolicy.of("device-2", keeping))));
@@ -113,7 +121,7 @@ class MetricsTest {
             List.of(
                 new CopyState(
                     "id", "amber", "backup", 2, List.of(), CopyState.STALE, "", List.of()))));
-    more.addAll(Metrics.ofProgress(new RecordProgress(1, List.of(), List.of())));
+    more.addAll(Metrics.ofPromises(List.of()));
     more.addAll(ExpiryMetrics.ofTokens(List.of(new TokenView("graphs", "desk", "", "read", 1, 5))));
     more.addAll(
         ExpiryMetrics.ofDelegations(

@@ -2,8 +2,6 @@ package io.countersign.deploy.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.StatusView;
-import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,10 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks states that doctor must not report as problems: a node run by systemd, a deleted key, a
- * revoked device.
- */
+/** Checks what doctor says of this machine. */
 class DoctorFindingsTest {
   @Test
   void recognisesANodeWithoutAPidFile(@TempDir Path home) throws Exception {
@@ -42,21 +37,12 @@ class DoctorFindingsTest {
   }
 
   @Test
-  void aDeletedKeyAndARevokedDeviceAreNoProblem() {
-    StatusView.DeviceView revoked =
-        new StatusView.DeviceView(
-            "amber", "revoked", "", List.of(), "", false, 0, "", 0, 0, 0, -1, List.of(), List.of());
+  void namesTheFilesOfAKilledRestore(@TempDir Path home) throws Exception {
+    RingFolder ring = RingFolder.of(home, "local");
+    Path staged = Files.createDirectories(ring.stagedRestore("amber"));
 
-    assertThat(verdict(List.of(revoked), "deleted")).isEqualTo(Verdict.GOOD);
-    assertThat(verdict(List.of(), "devices 0 of 3")).isEqualTo(Verdict.AWAY);
-  }
-
-  private static Verdict verdict(List<StatusView.DeviceView> devices, String keyText) {
-    StatusView.KeyView key =
-        new StatusView.KeyView("old", "document", 2048, 2, 3, 0, false, keyText);
-    StatusView status =
-        new StatusView("local", 1, "c", "", 0, devices, List.of(), List.of(key), 0, List.of());
-    return Diagnosis.group("service", ServiceCheck.of(status)).verdict();
+    assertThat(findings(ring))
+        .anyMatch(text -> text.startsWith(staged + " holds the decrypted files"));
   }
 
   private static List<String> findings(RingFolder ring) throws InterruptedException {

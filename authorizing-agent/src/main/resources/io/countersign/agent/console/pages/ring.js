@@ -10,7 +10,9 @@ import { meter } from './progress.js';
  * @typedef {{key: string, devices: string[], threshold: number, spare: number, needed: string[]}} Margin
  * @typedef {{record: number, coordinator: string, halted: string, open: number, devices: DeviceStatus[],
  *   keys: {name: string, purpose: string, bits: number, usable: number, of: number}[]}} Status
- * @typedef {{status: Status, nodes: NodeStatus[], margins: Margin[]}} Overview
+ * @typedef {{command: string[], action: string, node: string, approvers: string, condition: string}} Step
+ * @typedef {{subject: string, state: string, text: string, cure: Step[]}} Finding
+ * @typedef {{status: Status, nodes: NodeStatus[], margins: Margin[], findings?: Finding[]}} Overview
  * @typedef {DeviceStatus & NodeStatus} Device
  */
 
@@ -26,15 +28,14 @@ const ago = (millis) => (millis < 0 ? '–' : millis < 1500 ? 'just now' : `${du
 export async function ringPage(visit) {
   const { ring } = visit.session;
   return h('div', { class: 'stack' }, pageHead('Ring', `The ring ${ring.name}, as its coordinator sees it now.`),
-    await live(visit, '', (/** @type {Overview} */ { status, nodes, margins }) => {
+    await live(visit, '', (/** @type {Overview} */ { status, nodes, margins, findings = [] }) => {
       const devices = status.devices.filter((device) => device.state !== 'revoked')
         .map((device) => ({ role: '', site: '', answerMillis: -1, heartbeatMillis: -1, ...nodes.find((node) => node.name === device.name), ...device }))
         .sort((a, b) => a.site.localeCompare(b.site));
       const up = devices.filter((device) => device.state === 'up');
       const stuck = margins.filter((margin) => margin.spare < 0);
       return [
-        status.halted && notice('bad', 'The coordinator is halted', safeText(status.halted)),
-        stuck.length > 0 && notice('bad', 'Some keys cannot sign now', safeText(stuck.map((margin) => margin.key).join(', '))),
+        findings.map(findingNotice),
         h('div', { class: 'grid' }, stat('Devices up', `${up.length} of ${devices.length}`),
           stat('Keys that can sign', `${margins.length - stuck.length} of ${margins.length}`),
           stat('Open requests', status.open.toLocaleString('en')), stat('Record', status.record)),
@@ -55,6 +56,16 @@ export async function ringPage(visit) {
           .map((node) => [h('strong', {}, safeText(node.name)), safeText(node.role), safeText(node.site), ago(node.answerMillis)]))),
       ];
     }));
+}
+
+/** @param {Finding} finding */
+function findingNotice({ subject, state, text, cure }) {
+  const word = { lost: 'Lost', 'needs-step': 'Needs a step', unknown: 'Unknown' }[state] ?? 'Advice';
+  return notice(['lost', 'needs-step'].includes(state) ? 'bad' : 'warn', safeText(`${word}: ${subject}`), safeText(text),
+    cure.length > 0 && h('ol', {}, cure.map(({ command, action, node, approvers, condition }) => h('li', {},
+      condition && safeText(`If ${condition}: `),
+      command.length > 0 ? h('code', {}, safeText(['countersign', ...command].join(' '))) : safeText(action),
+      node && safeText(`, on the machine of ${node}`), approvers && safeText(`, approved by ${approvers}`)))));
 }
 
 /**

@@ -10,27 +10,33 @@ import java.util.stream.Collectors;
  * @param action what to do, if there is no command
  * @param node the node on whose machine to do it; empty for any machine of an administrator
  * @param approvers who must approve it, such as {@code the administrators}; may be empty
+ * @param condition when it is needed, such as {@code its directory is lost}; empty for always
  */
-public record Step(List<String> command, String action, String node, String approvers) {
+public record Step(
+    List<String> command, String action, String node, String approvers, String condition) {
   public Step {
     command = command.stream().map(Finding::printable).toList();
     action = Finding.printable(action);
   }
 
   public static Step run(String... command) {
-    return new Step(List.of(command), "", "", "");
+    return new Step(List.of(command), "", "", "", "");
   }
 
   public static Step byHand(String action) {
-    return new Step(List.of(), action, "", "");
+    return new Step(List.of(), action, "", "", "");
   }
 
   public Step at(String node) {
-    return new Step(command, action, node, approvers);
+    return new Step(command, action, node, approvers, condition);
   }
 
   public Step approvedBy(String approvers) {
-    return new Step(command, action, node, approvers);
+    return new Step(command, action, node, approvers, condition);
+  }
+
+  public Step onlyIf(String condition) {
+    return new Step(command, action, node, approvers, condition);
   }
 
   /** Returns this step as a change of the ring's record. */
@@ -54,7 +60,9 @@ public record Step(List<String> command, String action, String node, String appr
   }
 
   String phrase() {
-    return (command.isEmpty() ? action : "run '" + line() + "'") + remark();
+    return (condition.isEmpty() ? "" : "if " + condition + ", ")
+        + (command.isEmpty() ? action : "run '" + line() + "'")
+        + remark();
   }
 
   private static String quoted(String word) {

@@ -4,7 +4,6 @@ import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.LogEntry;
-import io.countersign.protocol.wire.LockState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,12 +62,7 @@ final class Turn {
 
   /** Returns true if a device reports a shut lock that has too few cards in force. */
   boolean hasLostLock(String device, String key) {
-    return context
-        .health()
-        .locks()
-        .of(device, key)
-        .filter(lock -> lock.state().equals(LockState.LOCKED) && lock.agents().size() < lock.need())
-        .isPresent();
+    return context.health().locks().isLost(device, key);
   }
 
   boolean returnedAfter(String device, Instant moment) {

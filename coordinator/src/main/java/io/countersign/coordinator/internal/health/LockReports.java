@@ -30,6 +30,13 @@ public record LockReports(Map<String, Map<String, LockState>> devices) {
     return Optional.ofNullable(keys(device).get(key));
   }
 
+  /** Returns true if too few of a lock's cards are in force to open it. */
+  public boolean isLost(String device, String key) {
+    return of(device, key)
+        .filter(lock -> lock.state().equals(LockState.LOCKED) && lock.agents().size() < lock.need())
+        .isPresent();
+  }
+
   private Map<String, LockState> keys(String device) {
     return devices.getOrDefault(device, Map.of());
   }

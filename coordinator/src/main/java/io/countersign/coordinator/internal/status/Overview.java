@@ -1,7 +1,10 @@
 package io.countersign.coordinator.internal.status;
 
 import io.countersign.coordinator.CountsView;
-import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.Assessment;
+import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -13,7 +16,8 @@ import java.util.Optional;
  *
  * @param status as for {@code GET /v1/status}
  */
-public record Overview(Object status, List<Node> nodes, List<KeyMargin> margins) {
+public record Overview(
+    Object status, List<Node> nodes, List<KeyMargin> margins, List<Finding> findings) {
 
   /**
    * An unrevoked party other than a requester. The ages are those of {@link CountsView.NodeAges}.
@@ -32,14 +36,17 @@ public record Overview(Object status, List<Node> nodes, List<KeyMargin> margins)
       List<String> needed,
       String text) {}
 
-  public static Overview of(StatusView status, List<CountsView.NodeAges> ages, Ring ring) {
+  public static Overview of(Facts facts, List<CountsView.NodeAges> ages) {
+    Ring ring = facts.ring();
+    Assessment assessment = Assessment.of(facts);
     return new Overview(
-        PolicyDetails.json(status, ring),
+        PolicyDetails.json(facts.reports().orElseThrow().status(), ring),
         ring.parties().stream()
             .filter(party -> !party.revoked() && party.role() != Role.REQUESTER)
             .map(party -> node(party, ages))
             .toList(),
-        Margin.of(status, ring).stream().map(margin -> margin(margin, ring)).toList());
+        assessment.margins().stream().map(margin -> margin(margin, ring)).toList(),
+        assessment.findings());
   }
 
   private static Node node(Ring.Party party, List<CountsView.NodeAges> ages) {

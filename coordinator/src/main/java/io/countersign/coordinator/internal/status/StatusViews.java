@@ -78,7 +78,9 @@ public final class StatusViews {
         name,
         halted.isPresent() ? "halted" : word(name, device),
         halted.orElseGet(() -> hasOtherRecord(device) ? difference(state.ring()) : ""),
-        state.keys(),
+        state.keys().stream()
+            .filter(share -> !health.locks().isLost(name, share.replaceFirst("/.*", "")))
+            .toList(),
         state.engine(),
         state.eraseGuarantee(),
         state.logRecords(),
@@ -96,8 +98,8 @@ public final class StatusViews {
   }
 
   /**
-   * Returns a device's state. {@code no-shares} means that its guard disarmed it or its shares are
-   * damaged; its audit log says which. A device of no key is up.
+   * Returns a device's state. {@code no-shares} means that it is disarmed, or that its shares are
+   * damaged or outdated. A device of no key is up.
    */
   private String word(String name, Health.Device device) {
     if (!device.reachable()) {
@@ -185,7 +187,8 @@ public final class StatusViews {
         .devices()
         .forEach(
             d -> {
-              if (!health.couldUse(d.name(), share)) {
+              if (!health.couldUse(d.name(), share)
+                  || health.locks().isLost(d.name(), key.name())) {
                 boolean differs = health.device(d.name()).filter(this::hasOtherRecord).isPresent();
                 (differs ? differing : down).add(d.name());
               }

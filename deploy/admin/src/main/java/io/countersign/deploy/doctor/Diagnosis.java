@@ -1,6 +1,5 @@
 package io.countersign.deploy.doctor;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -27,25 +26,6 @@ public record Diagnosis(String subject, Verdict verdict, String text, List<Diagn
 
   public Diagnosis {
     parts = List.copyOf(parts);
-  }
-
-  static Diagnosis of(String subject, Verdict verdict, String text) {
-    return new Diagnosis(subject, verdict, text, List.of());
-  }
-
-  static Diagnosis good(String subject, String text) {
-    return of(subject, Verdict.GOOD, text);
-  }
-
-  static Diagnosis wrong(String subject, String text) {
-    return of(subject, Verdict.WRONG, text);
-  }
-
-  /** Returns a group whose verdict is the worst of its parts'. */
-  static Diagnosis group(String subject, List<Diagnosis> parts) {
-    Verdict worst =
-        parts.stream().map(Diagnosis::verdict).max(Comparator.naturalOrder()).orElse(Verdict.GOOD);
-    return new Diagnosis(subject, worst, "", parts);
   }
 
   /** Returns the leaves of this tree, or this diagnosis if it has no parts. */

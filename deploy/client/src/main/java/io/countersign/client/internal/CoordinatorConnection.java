@@ -249,7 +249,7 @@ public final class CoordinatorConnection {
                 + (requester == null
                     ? "): check your network, and ask an administrator whether the ring runs and your"
                         + " connection file is current"
-                    : "): see countersign status, or start the ring with countersign up. If every coordinator is lost, see docs/operate/recovery.md"));
+                    : "): run countersign doctor on its machine, or start a local ring with countersign up. If every coordinator is lost, see docs/operate/recovery.md"));
     failure.initCause(cause);
     return failure;
   }

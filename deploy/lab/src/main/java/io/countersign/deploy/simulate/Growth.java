@@ -5,8 +5,10 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.status.Margin;
+import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.status.Overview;
 import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.coordinator.journal.JournalStore;
@@ -40,6 +42,7 @@ import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  * its CPU time is the whole cost, also on a busy machine.
  */
 public final class Growth {
+  private static final LocksView NO_LOCKS = new LocksView(List.of());
   private static final int SIGNATURES = 10;
   private static final int ROUNDS = 2;
   private static final int STATE_AGE = 10;
@@ -269,7 +273,15 @@ public final class Growth {
         () -> {
           StatusView status = ask(site, to -> new CoordinatorCommand.GetStatus(Client.NAME, to));
           return Json.write(
-              List.of(Overview.of(status, List.of(), ring), Margin.ofApprovers(status, ring)));
+              List.of(
+                  Overview.of(
+                      new Facts(
+                          ring,
+                          Instant.ofEpochSecond(status.time()),
+                          Optional.of(new Facts.Reports(status, NO_LOCKS, List.of(), List.of())),
+                          List.of()),
+                      List.of()),
+                  Margin.ofApprovers(status, NO_LOCKS, ring)));
         });
   }
 

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * each party's last copies are renewed.
  *
  * @param names the parties, or none for all except satellites
- * @param custodians people of the ring, or paths of enrolment files
+ * @param custodians people of the ring, custodians of its backups, or paths of enrolment files
  * @param need how many custodians can open a copy; empty for a majority
  * @param standby the enrolment file of a standby machine's card
  * @param hot true if that standby is to follow its device
@@ -138,10 +138,20 @@ public record BackupPlan(
       return person.get();
     }
     if (Name.isValid(given) && !Files.exists(Path.of(given))) {
-      throw mistake(
-          "'%s' is neither a person of the ring nor a file: name one of %s, or an enrolment file of 'countersign card new'"
-              .formatted(
-                  given, ring.policy().people().stream().map(AccessPolicy.Person::name).toList()));
+      return ring.policy().custody().copies().stream()
+          .filter(copy -> copy.kind().equals(Custody.Copy.BACKUP))
+          .flatMap(copy -> copy.custodians().stream())
+          .filter(known -> known.name().equals(given))
+          .reduce((earlier, later) -> later)
+          .orElseThrow(
+              () ->
+                  mistake(
+                      "'%s' is neither a person of the ring, a custodian, nor a file: name one of %s, or an enrolment file of 'countersign card new'"
+                          .formatted(
+                              given,
+                              ring.policy().people().stream()
+                                  .map(AccessPolicy.Person::name)
+                                  .toList())));
     }
     return enrolled(ring, Path.of(given), words);
   }

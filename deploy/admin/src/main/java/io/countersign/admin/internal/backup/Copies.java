@@ -9,7 +9,6 @@ import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyState;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,30 +26,6 @@ public final class Copies {
             : copy.need() + " of " + String.join(", ", copy.custodians());
     return "%-10s %-7s %s  %s  %s"
         .formatted(copy.party(), copy.kind(), copy.id(), holders, copy.text());
-  }
-
-  /** Returns the lines for {@code status}: all copies, except stale ones that have a successor. */
-  public static List<String> statusLines(Ring ring) {
-    return statusLines(ring, CopyState.all(ring));
-  }
-
-  /** As {@link #statusLines(Ring)}, with what this machine knows of hot standbys. */
-  public static List<String> statusLines(Ring ring, List<CopyState> copies) {
-    List<CopyState> best = CopyState.best(ring);
-    List<String> lines = new ArrayList<>();
-    for (CopyState copy : copies) {
-      if (best.contains(copy) && !copy.whole()) {
-        lines.add("  %s; run 'countersign backup %s'".formatted(line(copy), copy.party()));
-      } else if (copy.current()
-          || copy.kind().equals(Custody.Copy.HOT_STANDBY)
-          || copy.state().equals(CopyState.REVOKED)) {
-        lines.add("  " + line(copy));
-      }
-    }
-    if (!lines.isEmpty()) {
-      lines.add(0, "copies");
-    }
-    return lines;
   }
 
   /** Returns a warning if a scheduled refresh will make a copy of these parties stale. */

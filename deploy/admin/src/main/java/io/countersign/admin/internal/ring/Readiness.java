@@ -6,6 +6,7 @@ import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.protocol.internal.node.DeviceCondition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -102,6 +103,14 @@ public final class Readiness {
       if (device.state().equals("revoked")) {
         continue;
       }
+      if (!ready && lacksShare(device)) {
+        ready = true; // Waiting would not help.
+        if (announced.add(device.name())) {
+          say.accept(
+              "device %s runs, but lacks its shares: 'countersign status' has the cure"
+                  .formatted(device.name()));
+        }
+      }
       note(ready, device.name(), "device " + device.name() + " is up", held, announced, missing);
     }
     for (StatusView.AgentView agent : status.agents()) {
@@ -111,6 +120,12 @@ public final class Readiness {
       }
     }
     return missing;
+  }
+
+  private static boolean lacksShare(StatusView.DeviceView device) {
+    return device.state().equals("no-shares")
+        && device.alarms().stream()
+            .anyMatch(alarm -> alarm.event().equals(DeviceCondition.SHARE_MISSING.label()));
   }
 
   private void note(

@@ -10,11 +10,14 @@ import io.countersign.admin.internal.software.RunningBuilds;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.Assessment;
+import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.delegation.DelegationView;
-import io.countersign.coordinator.internal.status.Margin;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiException;
-import io.countersign.deploy.doctor.internal.MissingRecords;
+import io.countersign.deploy.doctor.internal.LocalFindings;
+import io.countersign.deploy.doctor.internal.RingFacts;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
@@ -23,14 +26,13 @@ import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
+import java.time.Clock;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The state of a running ring, as its coordinator reports it.
  *
  * @param orders the pending resharings
- * @param missingRecords a warning, if the coordinator lacks records
  */
 public record RingStatus(
     Ring ring,
@@ -40,20 +42,17 @@ public record RingStatus(
     List<DelegationView> delegations,
     List<CopyState> copies,
     RunningBuilds running,
-    Optional<String> missingRecords) {
+    Assessment assessment) {
   public static RingStatus read(Session session, RingFolder folder, Listener listener)
       throws InterruptedException {
-    StatusView status = session.api().status();
-    Optional<String> missingRecords = MissingRecords.of(status, session.ring());
-    if (session.ring().sequence() < status.record()) {
-      fetchRecords(session, listener);
-    }
-    LocksView locks =
-        PolicyDetails.exist(session.ring()) ? session.api().locks() : new LocksView(List.of());
-    List<CustodyView.Order> orders =
-        PolicyDetails.exist(session.ring()) && status.halted().isEmpty()
-            ? session.api().custody().orders()
-            : List.of();
+    Facts facts =
+        RingFacts.read(
+            session.api(),
+            session.ring(),
+            Clock.systemUTC(),
+            () -> fetchRecords(session, listener));
+    Facts.Reports reports = facts.reports().orElseThrow();
+    StatusView status = reports.status();
     List<DelegationView> delegations =
         PolicyDetails.exist(session.ring()) && status.halted().isEmpty()
             ? session.api().delegations()
@@ -68,18 +67,21 @@ public record RingStatus(
     return new RingStatus(
         session.ring(),
         status,
-        locks,
-        orders,
+        reports.locks(),
+        reports.orders(),
         delegations,
         CopyState.all(session.ring()).stream()
             .map(copy -> StandbyReport.judge(folder, copy))
             .toList(),
         running,
-        missingRecords);
+        Assessment.of(facts).with(LocalFindings.of(folder)));
   }
 
   public ObjectNode json() {
-    ObjectNode tree = withMargins().putPOJO("software", running.json(ring.software()));
+    ObjectNode tree =
+        withMargins()
+            .putPOJO("software", running.json(ring.software()))
+            .putPOJO("findings", assessment.findings());
     return PolicyDetails.exist(ring)
         ? tree.putPOJO("locks", locks.shares())
             .putPOJO("delegations", delegations)
@@ -91,7 +93,7 @@ public record RingStatus(
   private ObjectNode withMargins() {
     ObjectNode tree =
         Json.read("status", Json.write(PolicyDetails.json(status, ring)), ObjectNode.class);
-    for (Margin margin : Margin.of(status, ring)) {
+    for (Margin margin : assessment.margins()) {
       for (JsonNode key : tree.path("keys")) {
         if (key.path("name").asText().equals(margin.key())) {
           ((ObjectNode) key)

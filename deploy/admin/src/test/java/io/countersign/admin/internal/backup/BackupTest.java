@@ -283,7 +283,7 @@ class BackupTest {
   @Test
   void aRefreshMakesACopyPartlyAndThenWhollyStale() throws IOException {
     BackupFile file = listed();
-    assertThat(Copies.statusLines(ring).get(1)).endsWith("current");
+    assertThat(firstLine()).endsWith("current");
     TestResharing resharing = new TestResharing(MADE);
 
     sign(RingChange.of(ring).refresh(TestRing.MAIN));
@@ -296,7 +296,7 @@ class BackupTest {
     resharing.commit(ring, RingRecord.SWA);
     assertThatThrownBy(() -> Copies.requireRestorable(ring, file, true))
         .hasMessageContaining("is stale");
-    assertThat(Copies.statusLines(ring).get(1)).contains("stale", "countersign backup " + DEVICE);
+    assertThat(firstLine()).contains("stale");
   }
 
   @Test
@@ -312,8 +312,7 @@ class BackupTest {
     sign(people.add(RingChange.of(ring).revoke("cy"), "dee", devices));
     assertThat(CopyState.all(ring).get(0).current()).isTrue();
     sign(people.add(RingChange.of(ring).revoke("bo"), "eve", devices));
-    assertThat(Copies.statusLines(ring).get(1))
-        .contains("partly-stale", "key main needs 2 cards, and has only 1");
+    assertThat(firstLine()).contains("partly-stale", "key main needs 2 cards, and has only 1");
     assertThat(copy(2).id()).isNotEqualTo(copy.id());
   }
 
@@ -325,8 +324,7 @@ class BackupTest {
     listFor("ada", "bo", "cy");
 
     sign(people.add(RingChange.of(ring), "ada", devices));
-    assertThat(Copies.statusLines(ring).get(1))
-        .contains("former card of ada: only 2 of its cards", "countersign backup " + DEVICE);
+    assertThat(firstLine()).contains("former card of ada: only 2 of its cards");
     assertThat(CopyState.best(ring)).singleElement().matches(CopyState::restorable);
 
     sign(people.add(RingChange.of(ring).revoke("bo"), "dee", devices));
@@ -334,7 +332,10 @@ class BackupTest {
 
     listFor("ada", "cy", "dee");
     assertThat(CopyState.best(ring)).singleElement().matches(CopyState::whole);
-    assertThat(Copies.statusLines(ring)).hasSize(3).noneMatch(line -> line.contains("run '"));
+  }
+
+  private String firstLine() {
+    return Copies.line(CopyState.all(ring).get(0));
   }
 
   private void listFor(String... names) {

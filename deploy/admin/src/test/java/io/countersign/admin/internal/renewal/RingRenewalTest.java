@@ -3,7 +3,7 @@ package io.countersign.admin.internal.renewal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.deploy.doctor.internal.ExpiryWarnings;
+import io.countersign.coordinator.internal.assessment.ExpiryFindings;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.evidence.Ring;
@@ -37,10 +37,9 @@ class RingRenewalTest {
   @Test
   void oneRecordRenewsEverythingThatIsNotRevoked() throws IOException {
     MADE.take(ring, RingChange.of(ring).revoke(TestRing.VISITOR).revoke("agents-3"));
-    assertThat(ExpiryWarnings.of(ring, LATER))
-        .hasSize(2)
-        .allMatch(warning -> warning.contains(" expired "))
-        .allMatch(warning -> warning.endsWith("run 'countersign ring renew --all'"));
+    assertThat(ExpiryFindings.of(ring, LATER).get(0).sentence())
+        .matches(
+            "the cards of .* expired .*; the TLS certificates of .* expired .*: run 'countersign ring renew --all'");
     RingChange change = prepare(LATER).of(ring);
     RingRecord record = change.record(LATER);
 
@@ -48,7 +47,7 @@ class RingRenewalTest {
     assertThat(Renewal.requestName(ring, record)).isEqualTo("renewal-2-of-test");
     MADE.take(ring, change);
 
-    assertThat(ExpiryWarnings.of(ring, LATER)).isEmpty();
+    assertThat(ExpiryFindings.of(ring, LATER)).isEmpty();
     assertThat(prepare(LATER).isEmpty()).isTrue();
   }
 
@@ -58,12 +57,9 @@ class RingRenewalTest {
     MADE.take(ring, renewal.of(ring));
     Instant start = renewal.until().minus(Duration.ofDays(60));
 
-    assertThat(ExpiryWarnings.of(ring, start)).isEmpty();
-    assertThat(ExpiryWarnings.of(ring, start.plusSeconds(1)))
-        .hasSize(2)
-        .first()
-        .asString()
-        .startsWith("the cards of agent-1-1, agent-1-2, agent-2-1 and 3 more will expire on ");
+    assertThat(ExpiryFindings.of(ring, start)).isEmpty();
+    assertThat(ExpiryFindings.of(ring, start.plusSeconds(1)).get(0).text())
+        .matches("the cards of agent-1-1, .* and 1 more will expire on .*");
   }
 
   @Test

@@ -2,13 +2,13 @@ package io.countersign.deploy.cli.internal.admin;
 
 import io.countersign.admin.internal.change.RecordDelivery;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.coordinator.internal.assessment.ExpiryFindings;
+import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
-import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
 import java.time.Clock;
-import java.util.List;
 
 /**
  * Warnings about expiring cards and certificates, which everyday commands print to standard error.
@@ -19,8 +19,7 @@ public final class ExpiryNotice {
   /** Prints the warnings, if there are any. It calls the coordinator only in that case. */
   public static void print(Session session, RingFolder folder) throws InterruptedException {
     Clock clock = Clock.systemUTC();
-    List<String> warnings = ExpiryWarnings.of(session.ring(), clock.instant());
-    if (warnings.isEmpty()) {
+    if (ExpiryFindings.of(session.ring(), clock.instant()).isEmpty()) {
       return;
     }
     String source = "";
@@ -30,8 +29,8 @@ public final class ExpiryNotice {
     } catch (ApiException | IOException notFetched) {
       source = " (by this machine's copy of the ring's record)";
     }
-    for (String warning : ExpiryWarnings.of(session.ring(), clock.instant())) {
-      Console.say("warning" + source + ": " + warning);
+    for (Finding found : ExpiryFindings.of(session.ring(), clock.instant())) {
+      Console.say("warning" + source + ": " + found.sentence());
     }
   }
 }

@@ -55,7 +55,8 @@ public final class BackupCommand implements Callable<Integer> {
       names = "--custodians",
       paramLabel = "NAME|FILE",
       split = ",",
-      description = "People of the ring, or the enrolment files of other cards.")
+      description =
+          "People of the ring, custodians of its backups, or the enrolment files of other cards.")
   private List<String> custodians = new ArrayList<>();
 
   @Option(

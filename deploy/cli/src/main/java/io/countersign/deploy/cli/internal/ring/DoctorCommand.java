@@ -1,13 +1,13 @@
 package io.countersign.deploy.cli.internal.ring;
 
-import io.countersign.admin.internal.backup.StandbyHealth;
-import io.countersign.admin.internal.service.ServiceHealth;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
-import io.countersign.deploy.doctor.RingCheck;
+import io.countersign.deploy.doctor.internal.Examination;
+import io.countersign.protocol.evidence.Json;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,17 +35,19 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Diagnosis found =
-        ServiceHealth.addedTo(
-            StandbyHealth.addedTo(
-                new RingCheck(options.folder(), Clock.systemUTC()).examine(), options.folder()),
-            options.folder());
+    Examination found = Examination.of(options.folder(), Clock.systemUTC());
+    Diagnosis whole = found.diagnosis();
     if (options.json()) {
-      Console.json(found);
+      Console.json(
+          Json.read("diagnosis", Json.write(whole), ObjectNode.class)
+              .putPOJO("findings", found.findings()));
     } else {
-      lines(found, all).forEach(Console::print);
+      Console.print(whole.subject() + ": " + word(whole));
+      List<String> lines = lines(found.machine(), all);
+      lines.subList(1, lines.size()).forEach(Console::print);
+      found.findings().forEach(one -> FindingText.lines(one).forEach(Console::print));
     }
-    return exit(found.verdict()).code();
+    return exit(whole.verdict()).code();
   }
 
   private static ExitCode exit(Verdict worst) {

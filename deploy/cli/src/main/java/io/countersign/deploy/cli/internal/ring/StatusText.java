@@ -1,12 +1,17 @@
 package io.countersign.deploy.cli.internal.ring;
 
-import io.countersign.coordinator.CustodyView;
+import io.countersign.admin.internal.backup.Copies;
+import io.countersign.admin.internal.ring.RingStatus;
+import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.status.Margin;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.status.PolicyDetails;
+import io.countersign.deploy.cli.internal.unlock.LockText;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.KeyType;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
@@ -14,41 +19,77 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Formats a ring's status as text. */
+/** Formats a ring's status with all details. */
 final class StatusText {
   private static final long MEBI = 1024 * 1024;
 
   private StatusText() {}
 
-  /**
-   * @param excluded true for a device whose build the record does not name
-   */
-  static List<String> lines(
-      StatusView status, Ring ring, List<CustodyView.Order> orders, Predicate<String> excluded) {
+  static String heading(RingStatus found) {
+    StatusView status = found.status();
+    String verdict =
+        switch (found.assessment().findings().stream()
+            .map(Finding::state)
+            .findFirst()
+            .orElse(Finding.State.ADVICE)) {
+          case ADVICE -> "good";
+          case UNKNOWN -> "good, as far as is known";
+          case NEEDS_STEP -> "NEEDS A STEP";
+          case LOST -> "something is LOST";
+        };
+    return "ring %s, record %d, coordinator %s: %s"
+        .formatted(status.ring(), status.record(), status.coordinator(), verdict);
+  }
+
+  static List<String> lines(RingStatus found) {
+    List<String> lines = new ArrayList<>(partiesAndKeys(found));
+    Software software = found.ring().software();
+    if (!software.builds().isEmpty()) {
+      section(lines, "software", found.running().lines(software));
+    }
+    section(lines, "locks", LockText.lines(found.locks(), found.ring()));
+    section(lines, "delegations", found.delegations().stream().map(DelegationText::line).toList());
+    section(lines, "copies", found.copies().stream().map(Copies::line).toList());
+    Map<Boolean, List<String>> ended =
+        found.status().requests().stream()
+            .collect(
+                Collectors.partitioningBy(
+                    RequestView::over,
+                    Collectors.mapping(StatusText::request, Collectors.toList())));
+    section(
+        lines,
+        "your open requests, of %d in the ring".formatted(found.status().open()),
+        ended.getOrDefault(false, List.of()));
+    section(lines, "your ended requests", ended.getOrDefault(true, List.of()));
+    return lines;
+  }
+
+  private static void section(List<String> lines, String title, List<String> rows) {
+    if (!rows.isEmpty()) {
+      lines.add(title);
+      rows.forEach(row -> lines.add("  " + row));
+    }
+  }
+
+  private static List<String> partiesAndKeys(RingStatus found) {
+    StatusView status = found.status();
+    Ring ring = found.ring();
     List<String> lines = new ArrayList<>();
-    lines.add(
-        "ring %s, record %d, coordinator %s%s"
-            .formatted(
-                status.ring(),
-                status.record(),
-                status.coordinator(),
-                status.halted().isEmpty() ? "" : " halted: " + status.halted()));
-    lines.add("devices");
-    status
-        .devices()
-        .forEach(device -> lines.add("  " + device(device, excluded.test(device.name()))));
-    lines.add("agents");
+    section(lines, "devices", status.devices().stream().map(StatusText::device).toList());
+    // The registrations at a revoked device would list its people twice.
+    List<StatusView.AgentView> agents =
+        status.agents().stream().filter(agent -> !ring.revokes(agent.device())).toList();
+    lines.add("approvers");
     boolean detailed = PolicyDetails.exist(ring);
     if (detailed) {
-      approvers(status.agents()).forEach(line -> lines.add("  " + line));
+      approvers(agents).forEach(line -> lines.add("  " + line));
     } else {
-      status.agents().forEach(agent -> lines.add("  " + agent(agent)));
+      agents.forEach(agent -> lines.add("  " + agent(agent)));
     }
     lines.add("keys");
-    List<Margin> margins = Margin.of(status, ring);
+    List<Margin> margins = found.assessment().margins();
     for (StatusView.KeyView key : status.keys()) {
       lines.add(
           "  %-8s %-8s %-8s  %d-of-%d  %s%s"
@@ -70,15 +111,14 @@ final class StatusText {
                   lines.add(
                       "           epoch %d, margin %d: %s"
                           .formatted(margin.epoch(), margin.spare(), margin.text())));
-      orders.stream()
+      found.orders().stream()
           .filter(order -> order.key().equals(key.name()))
           .forEach(
               order ->
                   lines.add(
                       "           resharing (%s): %s".formatted(order.cause(), order.text())));
     }
-    lines.add("requests (%d open)".formatted(status.open()));
-    status.requests().forEach(request -> lines.add("  " + request(request)));
+
     return lines;
   }
 
@@ -98,16 +138,10 @@ final class StatusText {
             why);
   }
 
-  private static String device(StatusView.DeviceView device, boolean excluded) {
-    if (device.state().equals("no-shares")) {
-      String why =
-          excluded
-              ? "the record does not name its build: run 'countersign node update' on its machine"
-              : "disarmed by its guard, or damaged: see its run/node.log";
-      return "%-10s no-shares (%s)%s".formatted(device.name(), why, alarms(device));
-    }
+  private static String device(StatusView.DeviceView device) {
     if (!device.state().equals("up")) {
-      return "%-10s %s%s".formatted(device.name(), device.state(), because(device.reason()));
+      return "%-10s %s%s%s"
+          .formatted(device.name(), device.state(), because(device.reason()), alarms(device));
     }
     return "%-10s up    keys %s  engine %s%s  log %d  busy %d of %d  %d MiB%s%s"
         .formatted(

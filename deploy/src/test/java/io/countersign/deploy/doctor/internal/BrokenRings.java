@@ -1,6 +1,8 @@
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;
 
+import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.deploy.doctor.RingCheck;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;

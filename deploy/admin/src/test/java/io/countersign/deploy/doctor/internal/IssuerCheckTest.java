@@ -1,7 +1,8 @@
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.testing.MockIssuer;
 import java.net.InetAddress;

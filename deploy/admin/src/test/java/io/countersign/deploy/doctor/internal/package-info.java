@@ -1,2 +1,2 @@
 /** Tests of {@code countersign doctor} on deliberately broken rings. */
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;

@@ -1,5 +1,6 @@
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;
 
+import io.countersign.coordinator.internal.assessment.ExpiryFindings;
 import io.countersign.coordinator.shared.NotOurDatabase;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.config.ConfigException;
@@ -8,8 +9,8 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.ValidatorFile;
+import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
-import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
@@ -57,7 +58,7 @@ final class NodeCheck {
   static Diagnosis of(RingFolder.NodeFolder folder, Clock clock) {
     NodeCheck check = new NodeCheck(folder, clock);
     check.look();
-    return Diagnosis.group(folder.name(), check.parts);
+    return Diagnoses.group(folder.name(), check.parts);
   }
 
   private void look() {
@@ -73,7 +74,7 @@ final class NodeCheck {
   private Optional<NodeConfig> configuration() {
     try {
       NodeConfig config = NodeConfigReader.read(folder.config());
-      parts.add(Diagnosis.good("configuration", config.role().label() + " " + config.node()));
+      parts.add(Diagnoses.good("configuration", config.role().label() + " " + config.node()));
       return Optional.of(config);
     } catch (ConfigException e) {
       problems("configuration", e);
@@ -86,7 +87,7 @@ final class NodeCheck {
     try {
       if (Files.exists(file)) {
         parts.add(
-            Diagnosis.good(
+            Diagnoses.good(
                 ValidatorFile.NAME,
                 ValidatorFile.read(file)
                     .resolver()
@@ -99,7 +100,7 @@ final class NodeCheck {
   }
 
   private void problems(String subject, ConfigException found) {
-    found.problems().forEach(problem -> parts.add(Diagnosis.wrong(subject, problem)));
+    found.problems().forEach(problem -> parts.add(Diagnoses.wrong(subject, problem)));
   }
 
   private void keys(NodeConfig config) {
@@ -108,7 +109,7 @@ final class NodeCheck {
       moved = Optional.of(Moves.applied(config, ring));
       if (ring.revokes(config.node())) {
         parts.add(
-            Diagnosis.wrong(
+            Diagnoses.wrong(
                 "keys",
                 "configuration record "
                     + ring.sequence()
@@ -119,11 +120,11 @@ final class NodeCheck {
           keys.tls()
               .inForce(ring)
               .map(own -> certificate(own, ring.party(config.node()).orElseThrow()))
-              .orElseGet(() -> Diagnosis.good("keys", "they match the configuration record")));
+              .orElseGet(() -> Diagnoses.good("keys", "they match the configuration record")));
       parts.addAll(
-          SharesAndCardsCheck.of(config, ring, clock.instant().plus(ExpiryWarnings.AHEAD)));
+          SharesAndCardsCheck.of(config, ring, clock.instant().plus(ExpiryFindings.AHEAD)));
       ErasingNotice.lines(ring, config)
-          .forEach(line -> parts.add(Diagnosis.of("guard", Verdict.NOTE, line)));
+          .forEach(line -> parts.add(Diagnoses.of("guard", Verdict.NOTE, line)));
       if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {
         coordinator.database().map(part -> database(part, ring)).ifPresent(parts::add);
       }
@@ -139,9 +140,9 @@ final class NodeCheck {
   private static Diagnosis database(NodeConfig.DatabasePart part, Ring ring) {
     try {
       part.open().check(ring.genesis());
-      return Diagnosis.good("database", "answers, and belongs to this ring");
+      return Diagnoses.good("database", "answers, and belongs to this ring");
     } catch (SQLException | NotOurDatabase | TlsException e) {
-      return Diagnosis.wrong(
+      return Diagnoses.wrong(
           "database",
           e.getMessage()
               + ": no coordinator can serve without the database; check coordinator.database in"
@@ -151,7 +152,7 @@ final class NodeCheck {
 
   private Diagnosis certificate(TlsIdentity own, Ring.Party party) {
     if (!own.certificate().equals(party.tls())) {
-      return Diagnosis.wrong(
+      return Diagnoses.wrong(
           "keys",
           "it does not hold the TLS key that the configuration record pins, and the next renewal"
               + " drops its former key: run 'countersign node new-certificate' here, then"
@@ -161,23 +162,21 @@ final class NodeCheck {
     }
     Instant end = own.certificate().getNotAfter().toInstant();
     if (clock.instant().isAfter(end)) {
-      return Diagnosis.wrong(
-          "keys", "the TLS certificate expired at " + end + ": " + ExpiryWarnings.NEXT_STEP);
+      return Diagnoses.wrong(
+          "keys", "the TLS certificate expired at " + end + ": " + Diagnoses.RENEW);
     }
-    if (clock.instant().plus(ExpiryWarnings.AHEAD).isBefore(end)) {
-      return Diagnosis.good("keys", "they match the configuration record, valid until " + end);
+    if (clock.instant().plus(ExpiryFindings.AHEAD).isBefore(end)) {
+      return Diagnoses.good("keys", "they match the configuration record, valid until " + end);
     }
-    return Diagnosis.of(
-        "keys",
-        Verdict.NOTE,
-        "the TLS certificate is valid until " + end + ": " + ExpiryWarnings.NEXT_STEP);
+    return Diagnoses.of(
+        "keys", Verdict.NOTE, "the TLS certificate is valid until " + end + ": " + Diagnoses.RENEW);
   }
 
   private Diagnosis log(NodeConfig config, Ring ring) {
     try {
       LogAudit.Finding finding = new LogAudit(ring).audit(config.log(), Optional.of(config.node()));
       if (finding.result() instanceof Damaged damaged) {
-        return Diagnosis.wrong(
+        return Diagnoses.wrong(
             "log",
             damaged.file()
                 + (damaged.line() == 0 ? ": " : " line " + damaged.line() + ": ")
@@ -187,9 +186,9 @@ final class NodeCheck {
                 + " else run countersign member revoke "
                 + config.node());
       }
-      return Diagnosis.good("log", "all entries and seals are intact");
+      return Diagnoses.good("log", "all entries and seals are intact");
     } catch (IllegalArgumentException | IOException e) {
-      return Diagnosis.wrong("log", Causes.of(e));
+      return Diagnoses.wrong("log", Causes.of(e));
     }
   }
 
@@ -200,16 +199,16 @@ final class NodeCheck {
       Optional<ProcessHandle> alive = node.find();
       Optional<String> givenUp = node.whyGivenUp();
       if (alive.isPresent()) {
-        parts.add(Diagnosis.good("process", "runs with pid " + alive.get().pid()));
+        parts.add(Diagnoses.good("process", "runs with pid " + alive.get().pid()));
       } else if (node.held()) {
         parts.add(
-            Diagnosis.of(
+            Diagnoses.of(
                 "process",
                 Verdict.NOTE,
                 "is held down on purpose: countersign node start " + node.name()));
       } else if (givenUp.isPresent()) {
         parts.add(
-            Diagnosis.wrong(
+            Diagnoses.wrong(
                 "process",
                 "was given up ("
                     + givenUp.get()
@@ -218,11 +217,11 @@ final class NodeCheck {
                     + ", then run countersign node start "
                     + node.name()));
       } else {
-        parts.add(Diagnosis.of("process", Verdict.NOTE, "does not run"));
+        parts.add(Diagnoses.of("process", Verdict.NOTE, "does not run"));
       }
       return alive.isPresent();
     } catch (IOException e) {
-      parts.add(Diagnosis.wrong("process", folder.run() + " cannot be read: " + Causes.of(e)));
+      parts.add(Diagnoses.wrong("process", folder.run() + " cannot be read: " + Causes.of(e)));
       return false;
     }
   }
@@ -231,14 +230,14 @@ final class NodeCheck {
   private static Diagnosis address(NodeConfig config) {
     Endpoint listen = config.bind().listen();
     if (config.role() == Role.HEARTBEAT || config.role() == Role.SATELLITE) {
-      return Diagnosis.good("address", listen + " is a UDP address, which is not checked");
+      return Diagnoses.good("address", listen + " is a UDP address, which is not checked");
     }
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.getByName(listen.host()), listen.port()), 1);
-      return Diagnosis.good("address", listen + " is free");
+      return Diagnoses.good("address", listen + " is free");
     } catch (IOException e) {
-      return Diagnosis.wrong(
+      return Diagnoses.wrong(
           "address",
           listen
               + " cannot be used ("

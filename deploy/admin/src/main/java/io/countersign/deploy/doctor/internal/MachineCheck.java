@@ -1,5 +1,6 @@
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;
 
+import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.protocol.engine.EngineReport;
 import io.countersign.protocol.engine.Engines;
@@ -27,14 +28,14 @@ final class MachineCheck {
    * @param folder a directory on the disk that the nodes write to
    */
   static Diagnosis of(Path folder) {
-    return Diagnosis.group("machine", List.of(engine(folder), disk(folder)));
+    return Diagnoses.group("machine", List.of(engine(folder), disk(folder)));
   }
 
   private static Diagnosis engine(Path folder) {
     NativeFolder.choose(folder);
     EngineReport first = Engines.report().get(0);
     if (first.usable()) {
-      return Diagnosis.good(
+      return Diagnoses.good(
           "arithmetic",
           first.name()
               + ", "
@@ -43,7 +44,7 @@ final class MachineCheck {
                   ? ""
                   : "; without libsodium, so no share of an Ed25519 key loads"));
     }
-    return Diagnosis.of(
+    return Diagnoses.of(
         "arithmetic",
         Verdict.NOTE,
         FIRST_ENGINE
@@ -59,12 +60,12 @@ final class MachineCheck {
       long free = Files.getFileStore(folder).getUsableSpace();
       String text = free / MEBI + " MiB are free for " + folder;
       if (free < LEAST_FREE) {
-        return Diagnosis.wrong(
+        return Diagnoses.wrong(
             "disk", text + ": a node that cannot write its audit log halts; free some space");
       }
-      return Diagnosis.of("disk", free < LITTLE_FREE ? Verdict.NOTE : Verdict.GOOD, text);
+      return Diagnoses.of("disk", free < LITTLE_FREE ? Verdict.NOTE : Verdict.GOOD, text);
     } catch (IOException e) {
-      return Diagnosis.wrong("disk", folder + " cannot be inspected: " + Causes.of(e));
+      return Diagnoses.wrong("disk", folder + " cannot be inspected: " + Causes.of(e));
     }
   }
 }

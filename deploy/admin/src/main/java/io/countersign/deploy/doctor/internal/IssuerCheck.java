@@ -1,6 +1,7 @@
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;
 
 import io.countersign.client.internal.OidcIssuer;
+import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -36,15 +37,15 @@ final class IssuerCheck {
     String subject = "OIDC issuer of " + requester;
     try {
       if (OidcIssuer.keys(identity.issuer(), timeout).equals(identity.keys())) {
-        return Diagnosis.good(subject, "its published keys are pinned");
+        return Diagnoses.good(subject, "its published keys are pinned");
       }
-      return Diagnosis.of(
+      return Diagnoses.of(
           subject,
           Verdict.NOTE,
           "its keys have changed, so jobs may be refused: run 'countersign member add-requester %s --oidc-issuer %s'"
               .formatted(requester, identity.issuer()));
     } catch (IOException | EvidenceException e) {
-      return Diagnosis.of(subject, Verdict.NOTE, "its keys were not compared: " + e.getMessage());
+      return Diagnoses.of(subject, Verdict.NOTE, "its keys were not compared: " + e.getMessage());
     }
   }
 }

@@ -1,8 +1,9 @@
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;
 
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.console.internal.ConsoleListener;
+import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -29,7 +30,7 @@ final class ConsoleCheck {
     return served.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            Diagnosis.wrong(
+            Diagnoses.wrong(
                 SUBJECT,
                 "is off, so %s cannot sign in: run 'countersign node configure %s --console URL'"
                     .formatted(String.join(", ", served), node)));
@@ -38,10 +39,10 @@ final class ConsoleCheck {
   private static Optional<Diagnosis> notServed(NodeConfig.Console console) {
     try {
       return ConsoleListener.problem(console)
-          .map(cause -> Diagnosis.wrong(SUBJECT, "is not served, so nobody can sign in: " + cause));
+          .map(cause -> Diagnoses.wrong(SUBJECT, "is not served, so nobody can sign in: " + cause));
     } catch (IOException e) {
       return Optional.of(
-          Diagnosis.wrong(SUBJECT, console.folder() + " cannot be read: " + Causes.of(e)));
+          Diagnoses.wrong(SUBJECT, console.folder() + " cannot be read: " + Causes.of(e)));
     }
   }
 
@@ -50,12 +51,12 @@ final class ConsoleCheck {
     try {
       accounts = new ConsoleFolder(console.folder()).list();
     } catch (EvidenceException | UncheckedIOException e) {
-      return Diagnosis.wrong(SUBJECT, console.folder() + " cannot be read: " + Causes.of(e));
+      return Diagnoses.wrong(SUBJECT, console.folder() + " cannot be read: " + Causes.of(e));
     }
     List<String> names = accounts.stream().map(ConsoleFolder.Entry::name).toList();
     List<String> missing = served.stream().filter(name -> !names.contains(name)).toList();
     if (!missing.isEmpty()) {
-      return Diagnosis.wrong(
+      return Diagnoses.wrong(
           SUBJECT,
           "has no key of %s, whom the record lists: run 'countersign member account invite' or 'countersign member revoke'"
               .formatted(String.join(", ", missing)));
@@ -66,8 +67,8 @@ final class ConsoleCheck {
             .map(ConsoleFolder.Entry::name)
             .toList();
     return waiting.isEmpty()
-        ? Diagnosis.good(SUBJECT, "at " + console.url() + "; accounts: " + accounts.size())
-        : Diagnosis.of(
+        ? Diagnoses.good(SUBJECT, "at " + console.url() + "; accounts: " + accounts.size())
+        : Diagnoses.of(
             SUBJECT,
             Verdict.NOTE,
             "the enrolment of %s is unfinished: see 'countersign member account list'"

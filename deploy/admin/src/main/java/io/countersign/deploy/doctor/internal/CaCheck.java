@@ -1,7 +1,8 @@
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;
 
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
@@ -24,14 +25,14 @@ final class CaCheck {
       try {
         api.deviceCrls(key.name())
             .problem(key.name())
-            .ifPresent(text -> parts.add(Diagnosis.of(subject, Verdict.AWAY, text)));
+            .ifPresent(text -> parts.add(Diagnoses.of(subject, Verdict.AWAY, text)));
       } catch (ApiException e) {
         if (e.status() != NOT_FOUND) { // A coordinator of an earlier release cannot tell.
-          parts.add(Diagnosis.of(subject, Verdict.AWAY, String.valueOf(e.getMessage())));
+          parts.add(Diagnoses.of(subject, Verdict.AWAY, String.valueOf(e.getMessage())));
         }
       } catch (IllegalArgumentException e) {
         parts.add(
-            Diagnosis.of(
+            Diagnoses.of(
                 subject, Verdict.AWAY, "the coordinator's answer is wrong: " + e.getMessage()));
       }
     }

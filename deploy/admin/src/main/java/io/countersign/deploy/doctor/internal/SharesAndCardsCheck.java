@@ -1,11 +1,11 @@
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;
 
 import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
-import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Engines;
@@ -66,7 +66,7 @@ final class SharesAndCardsCheck {
         .filter(file -> !keys.isEmpty() && file.toAbsolutePath().startsWith(folder))
         .map(
             file ->
-                Diagnosis.of(
+                Diagnoses.of(
                     "passphrase",
                     Verdict.NOTE,
                     "lies beside the shares of %s, so a copy of the device's directory gives them away:"
@@ -76,7 +76,7 @@ final class SharesAndCardsCheck {
 
   private static Diagnosis shares(String name, NodeConfig.DevicePart device, Ring ring) {
     if (!device.passphrase().isReachable()) {
-      return Diagnosis.of(
+      return Diagnoses.of(
           "shares",
           Verdict.NOTE,
           "not checked, because only the device's unit has the credential %s: run countersign ring rehearse"
@@ -104,22 +104,22 @@ final class SharesAndCardsCheck {
           }
           String share = key.name() + "/" + record.family().label();
           if (!ShareVault.has(device.shares(), key.name(), record)) {
-            return Diagnosis.wrong(
+            return Diagnoses.wrong(
                 "shares",
-                "a file of share %s in %s is missing or damaged: restore it from the device's backup"
+                "a file of share %s in %s is missing, damaged or outdated: put back the device's newest directory, or start it and follow 'countersign status' at a requester"
                     .formatted(share, device.shares()));
           }
           held.add(share);
         }
       }
       if (!missed.isEmpty()) {
-        return Diagnosis.of(
+        return Diagnoses.of(
             "shares",
             Verdict.NOTE,
             "it missed the last resharing of %s, and is catching up: keep it running"
                 .formatted(missed));
       }
-      return Diagnosis.good(
+      return Diagnoses.good(
           "shares",
           held
               + " open with their passphrase"
@@ -127,18 +127,17 @@ final class SharesAndCardsCheck {
                   ? ""
                   : "; " + locked + " are locked by approvers, and not checked"));
     } catch (NoSuchFileException e) {
-      return Diagnosis.wrong(
+      return Diagnoses.wrong(
           "shares", e.getFile() + " is missing: restore it from the device's backup");
     } catch (ShareFileException | TlsException e) {
-      return Diagnosis.wrong("shares", device.shares() + ": " + e.getMessage());
+      return Diagnoses.wrong("shares", device.shares() + ": " + e.getMessage());
     } catch (IOException e) {
-      return Diagnosis.wrong("shares", device.shares() + " cannot be read: " + Causes.of(e));
+      return Diagnoses.wrong("shares", device.shares() + " cannot be read: " + Causes.of(e));
     }
   }
 
   private static Diagnosis ending(String subject, Instant end) {
-    return Diagnosis.of(
-        subject, Verdict.NOTE, "it is valid until " + end + ": " + ExpiryWarnings.NEXT_STEP);
+    return Diagnoses.of(subject, Verdict.NOTE, "it is valid until " + end + ": " + Diagnoses.RENEW);
   }
 
   private static Diagnosis card(NodeConfig.CardFiles files, Ring ring, Instant soon) {
@@ -151,9 +150,9 @@ final class SharesAndCardsCheck {
           .filter(agent -> !ring.revokes(agent) && agent.notAfter() < soon.getEpochSecond())
           .map(agent -> Instant.ofEpochSecond(agent.notAfter()))
           .map(end -> ending(subject, end))
-          .orElse(Diagnosis.good(subject, "opens with its PIN"));
+          .orElse(Diagnoses.good(subject, "opens with its PIN"));
     } catch (CardException e) {
-      return Diagnosis.wrong(subject, String.valueOf(e.getMessage()));
+      return Diagnoses.wrong(subject, String.valueOf(e.getMessage()));
     } finally {
       Arrays.fill(pin, '\0');
     }

@@ -1,4 +1,4 @@
-package io.countersign.coordinator.internal.status;
+package io.countersign.coordinator.internal.assessment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

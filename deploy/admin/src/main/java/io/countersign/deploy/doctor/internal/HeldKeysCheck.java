@@ -1,8 +1,9 @@
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;
 
 import io.countersign.agent.internal.held.HeldAnswer;
 import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.HeldState;
+import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Ring;
@@ -28,7 +29,7 @@ final class HeldKeysCheck {
         if (copy.is(HeldState.UNREACHABLE)) {
           down.put(at, copy);
         }
-        parts.add(Diagnosis.of("held key of " + name, verdict, copy.text(name)));
+        parts.add(Diagnoses.of("held key of " + name, verdict, copy.text(name)));
       }
     }
     return parts;

@@ -1,9 +1,10 @@
-package io.countersign.deploy.doctor;
+package io.countersign.deploy.doctor.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.testing.TestDelegation;
@@ -37,7 +38,7 @@ class ConsoleCheckTest {
 
     assertThat(ConsoleCheck.of("agents-1", console, ring))
         .contains(
-            Diagnosis.wrong("console", "is not served, so nobody can sign in: cannot listen"));
+            Diagnoses.wrong("console", "is not served, so nobody can sign in: cannot listen"));
   }
 
   @Test

@@ -1,0 +1,65 @@
+package io.countersign.coordinator.http;
+
+import akka.actor.typed.ActorRef;
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.custody.RecordProgress;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Collects the facts for the coordinator's own assessment. A failing store costs only its own. */
+record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens) {
+  /** Half of Prometheus's default scrape timeout. */
+  private static final long STORE_SECONDS = 5;
+
+  /** Returns the facts of the nodes alone, which need no store. */
+  CompletionStage<Facts> ofNodes(String requester) {
+    return with(requester, List.of(), List.of(), List.of());
+  }
+
+  CompletionStage<Facts> all(String requester) {
+    CompletableFuture<List<CustodyView.Order>> orders =
+        orElse(
+            asker
+                .ask(CoordinatorCommand.GetCustody::new)
+                .thenApply(reply -> ((CoordinatorCommand.Shares) reply).view().orders()),
+            List.of());
+    CompletableFuture<List<String>> promised =
+        orElse(RecordRoutes.progress(asker).thenApply(RecordProgress::bound), List.of());
+    CompletableFuture<List<TokenView>> own = orElse(tokens.of(requester), List.of());
+    return CompletableFuture.allOf(orders, promised, own)
+        .thenCompose(done -> with(requester, orders.join(), promised.join(), own.join()));
+  }
+
+  private CompletionStage<Facts> with(
+      String requester,
+      List<CustodyView.Order> orders,
+      List<String> promised,
+      List<TokenView> own) {
+    return asker
+        .ask((ActorRef<StatusView> to) -> new CoordinatorCommand.GetStatus(requester, to))
+        .thenCombine(
+            orElse(asker.ask(CoordinatorCommand.GetLocks::new), new LocksView(List.of())),
+            (status, locks) ->
+                new Facts(
+                    setup.ring().snapshot(),
+                    Instant.ofEpochSecond(status.time()),
+                    Optional.of(new Facts.Reports(status, locks, orders, promised)),
+                    own));
+  }
+
+  static <T> CompletableFuture<T> orElse(CompletionStage<T> wanted, T instead) {
+    return wanted
+        .toCompletableFuture()
+        .orTimeout(STORE_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(failure -> instead);
+  }
+}

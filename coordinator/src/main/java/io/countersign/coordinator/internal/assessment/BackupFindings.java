@@ -1,0 +1,154 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.KeyEpochs;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.backup.CopyState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the backups and standbys that must be made again. One visit of the custodians cures all.
+ */
+final class BackupFindings {
+  private final Ring ring;
+  private final Optional<Shares> shares;
+
+  /** The parties, by what is wrong with their copy. */
+  private final Map<String, Set<String>> problems = new LinkedHashMap<>();
+
+  /** The parties, by the options of the command that renews their copy. */
+  private final Map<List<String>, Set<String>> renewals = new LinkedHashMap<>();
+
+  private State state = State.ADVICE;
+
+  private BackupFindings(Ring ring, Optional<Shares> shares) {
+    this.ring = ring;
+    this.shares = shares;
+  }
+
+  static List<Finding> of(Ring ring, Optional<Shares> shares) {
+    if (shares.flatMap(known -> known.loss(ring.swa())).isPresent()) {
+      return List.of(); // No record could name a new copy.
+    }
+    return new BackupFindings(ring, shares).find();
+  }
+
+  private List<Finding> find() {
+    // These get new shares or a successor first.
+    Set<String> later = new HashSet<>(ring.policy().custody().leaving());
+    shares.map(DeviceFindings::broken).ifPresent(later::addAll);
+    for (CopyState copy : CopyState.best(ring)) {
+      if (!later.contains(copy.party()) && !copy.whole() && !lacksOnlyLostKeys(copy)) {
+        note(
+            copy.party(), copy.kind() + " of %s: " + copy.text().replace("%", "%%"), options(copy));
+        state = copy.restorable() ? state : State.NEEDS_STEP;
+      }
+    }
+    for (Ring.Party device : ring.inForce(Role.DEVICE)) {
+      if (!later.contains(device.name()) && hasJoinedWithoutCopy(device.name())) {
+        model().ifPresent(like -> note(device.name(), "no backup of %s", custodians(like)));
+      }
+    }
+    if (problems.isEmpty()) {
+      return List.of();
+    }
+    String text =
+        problems.entrySet().stream()
+            .map(one -> one.getKey().formatted(Wording.list(one.getValue())))
+            .collect(Collectors.joining("; "));
+    return List.of(new Finding("backup-due", "backups", state, text, cure()));
+  }
+
+  private void note(String party, String problem, List<String> options) {
+    problems.computeIfAbsent(problem, same -> new LinkedHashSet<>()).add(party);
+    renewals.computeIfAbsent(options, same -> new LinkedHashSet<>()).add(party);
+  }
+
+  private List<Step> cure() {
+    List<String> parties = renewals.values().stream().flatMap(Set::stream).distinct().toList();
+    List<Step> steps = new ArrayList<>();
+    // A copy keeps the lock that it was made with.
+    shares.ifPresent(
+        known ->
+            known.living().stream()
+                .filter(
+                    key -> !Collections.disjoint(KeyFindings.withEarlierCards(known, key), parties))
+                .forEach(key -> steps.add(Cures.unlock(key.name()))));
+    renewals.forEach(
+        (options, names) ->
+            steps.add(Cures.run("backup", names, options.toArray(String[]::new)).administered()));
+    if (!Cures.isLocal(ring)) {
+      parties.forEach(party -> steps.add(Step.run("backup", "seal", party).at(party)));
+    }
+    return steps;
+  }
+
+  private boolean lacksOnlyLostKeys(CopyState state) {
+    Custody.Copy copy = ring.policy().custody().copy(state.id()).orElseThrow();
+    return state.state().equals(CopyState.PARTLY_STALE)
+        && state.formerCards().isEmpty()
+        && shares
+            .filter(s -> CopyState.usableKeys(ring, copy).containsAll(s.livingAt(copy.party())))
+            .isPresent();
+  }
+
+  /** A key's first devices may have been left without a backup on purpose. */
+  private boolean hasJoinedWithoutCopy(String device) {
+    List<Ring.KeySet> keys = ring.keysOf(device);
+    return ring.policy().custody().copiesOf(device).isEmpty()
+        && keys.stream()
+            .flatMap(key -> KeyEpochs.former(ring, key).stream().limit(1))
+            .anyMatch(first -> first.indexOf(device).isEmpty());
+  }
+
+  /**
+   * Returns the newest backup of a revoked device, which may be the one replaced, or else of any.
+   */
+  private Optional<CopyState> model() {
+    return CopyState.all(ring).stream()
+        .filter(copy -> copy.kind().equals(Custody.Copy.BACKUP))
+        .filter(copy -> ring.party(copy.party()).orElseThrow().role() == Role.DEVICE)
+        .reduce(
+            (one, next) -> ring.revokes(one.party()) && !ring.revokes(next.party()) ? one : next);
+  }
+
+  private List<String> options(CopyState copy) {
+    return copy.kind().equals(Custody.Copy.BACKUP)
+            && copy.custodians().stream().anyMatch(this::isRevoked)
+        ? custodians(copy)
+        : List.of();
+  }
+
+  /** Keeps the custodians who are left, and adds other people only if those are too few. */
+  private List<String> custodians(CopyState like) {
+    Stream<String> others =
+        ring.policy().people().stream()
+            .map(AccessPolicy.Person::name)
+            .filter(name -> ring.policy().delegations().role(name).isEmpty());
+    List<String> left = like.custodians().stream().filter(name -> !isRevoked(name)).toList();
+    List<String> names =
+        Stream.concat(
+                Stream.concat(left.stream(), others.filter(name -> !isRevoked(name))).distinct(),
+                Stream.generate(() -> "ENROLMENT"))
+            .limit(Math.max(left.size(), like.need()))
+            .toList();
+    return List.of("--custodians", String.join(",", names), "--need", "" + like.need());
+  }
+
+  private boolean isRevoked(String custodian) {
+    return ring.agent(custodian).filter(ring::revokes).isPresent();
+  }
+}

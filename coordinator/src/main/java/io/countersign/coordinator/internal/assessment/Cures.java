@@ -1,0 +1,53 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Steps that several findings share. */
+final class Cures {
+  private Cures() {}
+
+  /** Returns true for a ring on one machine, whose commands create and start the nodes. */
+  static boolean isLocal(Ring ring) {
+    return ring.inForce(Role.COORDINATOR).stream()
+        .allMatch(one -> one.address().startsWith("127."));
+  }
+
+  /** Names the node's machine, unless the ring has only one. */
+  static Step at(Ring ring, String node, Step step) {
+    return isLocal(ring) ? step : step.at(node);
+  }
+
+  static Step start(Ring ring, String node) {
+    return isLocal(ring)
+        ? Step.run("node", "start", node)
+        : Step.byHand("run 'systemctl start countersign@%s'".formatted(node)).at(node);
+  }
+
+  static Step stop(Ring ring, String node) {
+    return isLocal(ring)
+        ? Step.run("node", "kill", node)
+        : Step.byHand("run 'systemctl stop countersign@%s'".formatted(node)).at(node);
+  }
+
+  static Step unlock(String key) {
+    return Step.run("key", "unlock", key).approvedBy("the approvers of key " + key);
+  }
+
+  static Step addApprover(String devices, List<String> keys) {
+    return Step.run(
+            "member", "add", "ENROLMENT", "--device", devices, "--key", String.join(",", keys))
+        .administered();
+  }
+
+  /** Returns a command with a varying number of operands. */
+  static Step run(String command, Collection<String> operands, String... options) {
+    return Step.run(
+        Stream.of(List.of(command.split(" ")), operands, List.of(options))
+            .flatMap(Collection::stream)
+            .toArray(String[]::new));
+  }
+}

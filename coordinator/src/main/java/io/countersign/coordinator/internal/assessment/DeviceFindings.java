@@ -1,0 +1,241 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.node.DeviceCondition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the devices that cannot do their part, and says what that means for their keys. */
+final class DeviceFindings {
+  private static final String IF_LOST = "its directory is lost";
+
+  private final Shares shares;
+  private final Ring ring;
+  private final List<CustodyView.Order> orders;
+  private final List<String> broken;
+
+  DeviceFindings(Shares shares, List<CustodyView.Order> orders) {
+    this.shares = shares;
+    this.ring = shares.ring();
+    this.orders = orders;
+    this.broken = broken(shares);
+  }
+
+  /** Returns the devices that have lost a share of a living key, unless an order removes them. */
+  static List<String> broken(Shares shares) {
+    Custody custody = shares.ring().policy().custody();
+    return shares.living().stream()
+        .flatMap(
+            key ->
+                shares.holders(key, Share::isBroken).stream()
+                    .filter(
+                        device ->
+                            custody
+                                .reshare(key.name())
+                                .filter(order -> order.holder(device).isEmpty())
+                                .isEmpty()))
+        .distinct()
+        .toList();
+  }
+
+  List<Finding> find() {
+    List<Finding> found = new ArrayList<>();
+    for (StatusView.DeviceView device : shares.status().devices()) {
+      if (!ring.revokes(device.name()) && !broken.contains(device.name())) {
+        of(device).ifPresent(found::add);
+      }
+    }
+    if (!broken.isEmpty()) {
+      found.add(lostShares());
+    }
+    return found;
+  }
+
+  private Optional<Finding> of(StatusView.DeviceView device) {
+    String name = device.name();
+    Step doctor = Cures.at(ring, name, Step.run("doctor"));
+    return switch (device.state()) {
+      case "down" -> Optional.of(down(name));
+      case "halted" ->
+          fault(
+              "device-halted",
+              name,
+              "is halted: " + device.reason(),
+              Cures.at(ring, name, Step.byHand("free space on its disk; it restarts by itself")));
+      case "record-differs" ->
+          fault(
+              "record-differs",
+              name,
+              "is at a different configuration record than the coordinator: " + device.reason());
+      default -> {
+        if (shares.reports(name, DeviceCondition.BUILD_NOT_NAMED)) {
+          Step update = Cures.at(ring, name, Step.run("node", "update"));
+          yield fault(
+              "build-not-named",
+              name,
+              "is disarmed, because the record does not name its build",
+              update);
+        }
+        if (shares.reports(name, DeviceCondition.RESTORE_UNCONFIRMED)) {
+          yield fault(
+              "restore-unconfirmed",
+              name,
+              "was restored, and signs only records until one lists the ticket that 'backup restore' printed",
+              Step.run("backup", "restore", "confirm", "TICKET").administered());
+        }
+        yield closed(name, doctor).or(() -> behind(name));
+      }
+    };
+  }
+
+  private Optional<Finding> fault(String cause, String device, String text, Step... cure) {
+    return Optional.of(
+        Finding.of(
+            cause, "device " + device, State.NEEDS_STEP, text + effect(List.of(device)), cure));
+  }
+
+  private String effect(List<String> devices) {
+    List<String> waiting =
+        orders.stream()
+            .filter(CustodyView.Order::blocked)
+            .filter(
+                order -> order.waitingFor().stream().anyMatch(w -> devices.contains(w.device())))
+            .map(CustodyView.Order::key)
+            .toList();
+    return shares.effect(devices.stream().flatMap(one -> shares.livingAt(one).stream()).toList())
+        + (waiting.isEmpty()
+            ? ""
+            : "; the resharing of %s stands still".formatted(Wording.of("key", waiting)));
+  }
+
+  private List<Ring.KeySet> keysWhere(String device, Share state) {
+    return shares.livingAt(device).stream().filter(k -> shares.of(k, device) == state).toList();
+  }
+
+  private Finding down(String device) {
+    List<Step> cure = new ArrayList<>(List.of(Cures.start(ring, device)));
+    // The device answers only through its message server, so either may be down.
+    ring.messageServerOf(device)
+        .filter(server -> !server.revoked())
+        .ifPresent(server -> cure.add(Cures.start(ring, server.name())));
+    List<String> gone =
+        shares.status().devices().stream()
+            .filter(one -> one.state().equals("down") || broken.contains(one.name()))
+            .map(StatusView.DeviceView::name)
+            .toList();
+    // Each other device that is down has its own finding, and may yet be started.
+    Replacement replacement =
+        new Replacement(shares, Stream.concat(Stream.of(device), broken.stream()).toList());
+    List<Step> lost =
+        new Replacement(shares, gone).isPossible() ? replacement.steps() : restore(device);
+    lost.forEach(step -> cure.add(step.onlyIf(IF_LOST)));
+    return new Finding(
+        "device-down",
+        "device " + device,
+        State.NEEDS_STEP,
+        "does not answer" + effect(List.of(device)),
+        cure);
+  }
+
+  /** Below its threshold a key cannot be reshared, so only a copy gives a device its shares. */
+  private List<Step> restore(String device) {
+    List<Ring.KeySet> keys = shares.livingAt(device);
+    long copied = keys.stream().filter(key -> shares.isInCopy(key, device)).count();
+    if (copied == 0) {
+      return List.of(
+          Step.byHand(
+              "put back the newest copy of the directory of %s, because no listed backup has its shares (docs/operate/recovery.md)"
+                  .formatted(device)));
+    }
+    List<String> options = new ArrayList<>(List.of("FILE", "--card", "CARD", "--card", "CARD"));
+    if (broken.contains(device)) {
+      options.add("--replace");
+    }
+    if (copied < keys.size()) {
+      options.add("--partial");
+    }
+    Step restore =
+        Cures.at(ring, device, Cures.run("backup restore", options))
+            .approvedBy("the custodians of the backup of " + device);
+    return broken.contains(device) ? List.of(Cures.stop(ring, device), restore) : List.of(restore);
+  }
+
+  private Optional<Finding> closed(String device, Step doctor) {
+    List<Ring.KeySet> keys = keysWhere(device, Share.CLOSED);
+    if (keys.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<GuardPolicy> guard = ring.guard(device);
+    if (guard.isPresent() && keysWhere(device, Share.USABLE).isEmpty()) {
+      List<Step> cure = new ArrayList<>();
+      guard.get().sources().stream()
+          .filter(source -> !ring.revokes(source))
+          .forEach(source -> cure.add(Cures.start(ring, source)));
+      if (!guard.get().satellites().isEmpty()) {
+        cure.add(Step.run("device", "satellite", "on", device).onlyIf("it was switched off"));
+      }
+      cure.add(doctor.onlyIf("it stays disarmed"));
+      return fault(
+          "device-disarmed", device, "is disarmed by its guard", cure.toArray(Step[]::new));
+    }
+    return fault(
+        "share-unusable",
+        device,
+        "does not use its share of %s yet".formatted(Wording.keys(keys)),
+        doctor.onlyIf("this lasts"));
+  }
+
+  /** The ring refreshes such a key by itself, at once or after an hour. */
+  private Optional<Finding> behind(String device) {
+    List<String> keys =
+        keysWhere(device, Share.BEHIND).stream()
+            .map(Ring.KeySet::name)
+            .filter(key -> orders.stream().noneMatch(order -> order.key().equals(key)))
+            .toList();
+    return keys.isEmpty()
+        ? Optional.empty()
+        : fault(
+            "share-behind",
+            device,
+            "missed the last resharing of " + Wording.of("key", keys),
+            Cures.run("key refresh", keys).administered());
+  }
+
+  /** One finding for all, because a resharing that keeps any of them could stand still. */
+  private Finding lostShares() {
+    List<String> reasons = new ArrayList<>();
+    boolean missing = false;
+    for (String device : broken) {
+      String who = broken.size() == 1 ? "" : device + " ";
+      List<Ring.KeySet> lacking = keysWhere(device, Share.MISSING);
+      List<Ring.KeySet> locked = keysWhere(device, Share.LOCK_LOST);
+      if (!lacking.isEmpty()) {
+        missing = true;
+        reasons.add(
+            "%slacks its share of %s, because its directory is damaged or an old copy"
+                .formatted(who, Wording.keys(lacking)));
+      }
+      if (!locked.isEmpty()) {
+        reasons.add(
+            "%shas lost its lock of %s, because too few of the lock's cards are in force"
+                .formatted(who, Wording.keys(locked)));
+      }
+    }
+    Replacement replacement = new Replacement(shares, broken);
+    return new Finding(
+        missing ? "share-missing" : "lock-lost",
+        Wording.of("device", broken),
+        State.NEEDS_STEP,
+        String.join("; ", reasons) + effect(broken),
+        replacement.isPossible()
+            ? replacement.steps()
+            : broken.stream().flatMap(device -> restore(device).stream()).toList());
+  }
+}

@@ -1,0 +1,28 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.TokenView;
+import io.countersign.protocol.evidence.Ring;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What an assessment is made from.
+ *
+ * @param ring a snapshot
+ * @param reports empty if no coordinator answers
+ * @param tokens those of the requester who asks
+ */
+public record Facts(Ring ring, Instant now, Optional<Reports> reports, List<TokenView> tokens) {
+  /**
+   * What the coordinator knows of the nodes.
+   *
+   * @param orders the pending resharings
+   * @param promised the devices that gave a partial signature for a next record
+   */
+  public record Reports(
+      StatusView status, LocksView locks, List<CustodyView.Order> orders, List<String> promised) {}
+}

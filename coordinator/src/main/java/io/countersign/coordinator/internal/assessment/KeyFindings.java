@@ -1,0 +1,209 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.wire.LockState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Finds the keys that are lost, locked, short of devices, or in a resharing. */
+final class KeyFindings {
+  /** The reasons for a wait that a device's own finding explains. */
+  private static final Set<String> OF_DEVICE = Set.of("down", "behind");
+
+  private final Shares shares;
+  private final Ring ring;
+  private final List<CustodyView.Order> orders;
+
+  KeyFindings(Shares shares, List<CustodyView.Order> orders) {
+    this.shares = shares;
+    this.ring = shares.ring();
+    this.orders = orders;
+  }
+
+  List<Finding> find() {
+    List<Finding> found = new ArrayList<>();
+    List<String> broken = DeviceFindings.broken(shares);
+    for (Ring.KeySet key : shares.keys()) {
+      Optional<CustodyView.Order> order =
+          orders.stream().filter(one -> one.key().equals(key.name())).findFirst();
+      shares
+          .loss(key)
+          .map(loss -> lost(key, loss))
+          .or(() -> order.flatMap(one -> resharing(one, broken)))
+          .or(() -> locked(key))
+          .or(() -> lockProblem(key))
+          .ifPresent(found::add);
+    }
+    noSpare().ifPresent(found::add);
+    return found;
+  }
+
+  private Finding lost(Ring.KeySet key, Shares.Loss loss) {
+    String why =
+        switch (loss) {
+          case SHARES ->
+              shares.holders(key, Share.LOCK_LOST::equals).isEmpty()
+                  ? "fewer than %d of its devices are left"
+                  : "fewer than %d of its locks can be opened, and no later card or backup helps";
+          case APPROVERS ->
+              "fewer than %d of its devices have a quorum, and only those could admit new approvers";
+        };
+    List<Step> cure = new ArrayList<>();
+    if (Shares.isAdmin(key)) {
+      cure.add(
+          Step.byHand(
+              "move to a new ring before the cards expire: this one can never be changed again"));
+    } else if (shares.loss(ring.swa()).isEmpty()) {
+      if (ring.policy().custody().reshare(key.name()).isPresent()) {
+        cure.add(Step.run("key", "reshare", key.name(), "--cancel").administered());
+      }
+      cure.add(Step.run("key", "delete", key.name()).administered());
+    }
+    return new Finding(
+        "key-lost",
+        "key " + key.name(),
+        State.LOST,
+        "will never sign again, because " + why.formatted(key.record().threshold()),
+        cure);
+  }
+
+  private Optional<Finding> resharing(CustodyView.Order order, List<String> broken) {
+    String subject = "resharing of key " + order.key();
+    if (!order.blocked()) {
+      return Optional.of(
+          Finding.of("resharing", subject, State.ADVICE, "is under way, " + order.text()));
+    }
+    List<CustodyView.Wait> waits = order.waitingFor();
+    if (waits.stream().anyMatch(wait -> broken.contains(wait.device()))) {
+      return Optional.empty();
+    }
+    if (waits.stream().anyMatch(wait -> wait.reason().equals("locked"))) {
+      String key = order.phase().equals(CustodyView.COMMITTING) ? RingRecord.SWA : order.key();
+      return Optional.of(
+          Finding.of(
+              "resharing-locked",
+              subject,
+              State.NEEDS_STEP,
+              "stands still, because the shares of key %s are locked".formatted(key),
+              Cures.unlock(key)));
+    }
+    if (waits.stream().anyMatch(this::isOfDevice)) {
+      return Optional.empty();
+    }
+    List<Step> cure =
+        ring.policy().custody().reshare(order.key()).isEmpty()
+            ? List.of()
+            : List.of(
+                Step.run("key", "reshare", order.key(), "--cancel")
+                    .administered()
+                    .onlyIf("it cannot go on"));
+    return Optional.of(
+        new Finding(
+            "resharing-blocked", subject, State.NEEDS_STEP, "stands still, " + order.text(), cure));
+  }
+
+  private boolean isOfDevice(CustodyView.Wait wait) {
+    return OF_DEVICE.contains(wait.reason())
+        || shares.reports(wait.device(), DeviceCondition.RESTORE_UNCONFIRMED)
+        || shares.livingAt(wait.device()).stream()
+            .anyMatch(key -> shares.of(key, wait.device()) == Share.CLOSED);
+  }
+
+  private List<String> usableWhere(Ring.KeySet key, Predicate<LocksView.Share> lock) {
+    return shares.holders(key, Share.USABLE::equals).stream()
+        .filter(device -> shares.lock(key, device).filter(lock).isPresent())
+        .toList();
+  }
+
+  /** With {@code unlock = request}, being locked is the key's normal state. */
+  private Optional<Finding> locked(Ring.KeySet key) {
+    List<String> locked = usableWhere(key, lock -> lock.state().equals(LockState.LOCKED));
+    if (locked.isEmpty()
+        || ring.policy().custody().unlock(key.name()).equals(Custody.Storage.REQUEST)) {
+      return Optional.empty();
+    }
+    boolean signs =
+        shares.holders(key, Share.USABLE::equals).size() - locked.size()
+            >= key.record().threshold();
+    return Optional.of(
+        Finding.of(
+            "key-locked",
+            "key " + key.name(),
+            signs ? State.ADVICE : State.NEEDS_STEP,
+            "is locked at %s%s"
+                .formatted(
+                    Wording.list(locked), signs ? "" : ", so too few devices are armed to sign"),
+            Cures.unlock(key.name())));
+  }
+
+  private Optional<Finding> lockProblem(Ring.KeySet key) {
+    String subject = "locks of key " + key.name();
+    List<String> earlier = withEarlierCards(shares, key);
+    if (!earlier.isEmpty()) {
+      return Optional.of(
+          Finding.of(
+              "lock-behind",
+              subject,
+              State.ADVICE,
+              "are for earlier cards at %s, so new cards open nothing there, and the next loss of a card can lose the share"
+                  .formatted(Wording.list(earlier)),
+              Cures.unlock(key.name())));
+    }
+    return shares.holders(key, state -> !state.isBroken()).stream()
+        .flatMap(device -> shares.lock(key, device).stream())
+        .filter(lock -> !lock.problem().isEmpty())
+        .findFirst()
+        .map(
+            lock ->
+                Finding.of(
+                    "lock-problem",
+                    subject,
+                    State.ADVICE,
+                    "at %s, %s".formatted(lock.device(), lock.problem())));
+  }
+
+  /** Returns the devices whose lock of a key is yet to follow a change of cards. */
+  static List<String> withEarlierCards(Shares shares, Ring.KeySet key) {
+    return shares.holders(key, state -> !state.isBroken()).stream()
+        .flatMap(device -> shares.lock(key, device).stream())
+        .filter(lock -> lock.state().equals(LockState.LOCKED))
+        .filter(lock -> lock.problem().contains("earlier cards"))
+        .map(LocksView.Share::device)
+        .toList();
+  }
+
+  private Optional<Finding> noSpare() {
+    List<String> keys =
+        shares.living().stream()
+            .filter(key -> shares.holders(key).size() == key.record().threshold())
+            .map(Ring.KeySet::name)
+            .filter(key -> ring.policy().custody().reshare(key).isEmpty())
+            .toList();
+    if (keys.isEmpty() || shares.loss(ring.swa()).isPresent()) {
+      return Optional.empty();
+    }
+    String model = shares.holders(ring.swa()).get(0);
+    String device = Replacement.freeName(model, ring, List.of());
+    List<Step> cure = new ArrayList<>(Replacement.prepare(ring, model, device));
+    cure.add(
+        Step.run(
+                "device", "add", Replacement.operand(ring, device), "--key", String.join(",", keys))
+            .administered());
+    return Optional.of(
+        new Finding(
+            "no-spare-device",
+            Wording.of("key", keys),
+            State.ADVICE,
+            "every device is needed, so after one more loss only a backup helps",
+            cure));
+  }
+}

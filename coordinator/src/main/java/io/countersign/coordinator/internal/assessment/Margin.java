@@ -1,0 +1,66 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.StatusView;
+import io.countersign.protocol.evidence.Ring;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The losses that a key can still bear.
+ *
+ * @param spare devices beyond t that are up with a usable share and enough valid approvers;
+ *     negative if the key cannot sign
+ * @param needed approvers without any one of whom it could not sign, although devices are to spare
+ */
+public record Margin(String key, int epoch, int spare, List<String> needed) {
+  /**
+   * Returns the margins of the keys that are not deleted, as if every lock were for today's cards.
+   */
+  public static List<Margin> of(StatusView status, Ring ring) {
+    return new Shares(ring, status, new LocksView(List.of())).margins();
+  }
+
+  /**
+   * The approvers that a device can lose and still sign with a key.
+   *
+   * @param spare valid approvers beyond the quorum; negative if the device has no quorum
+   */
+  public record Approvers(String key, String device, int spare) {}
+
+  /** Returns an entry for each unrevoked device of each key that is not deleted. */
+  public static List<Approvers> ofApprovers(StatusView status, LocksView locks, Ring ring) {
+    Shares shares = new Shares(ring, status, locks);
+    List<Approvers> all = new ArrayList<>();
+    for (Ring.KeySet key : shares.keys()) {
+      for (String device : shares.holders(key)) {
+        all.add(new Approvers(key.name(), device, shares.spareApprovers(key, device)));
+      }
+    }
+    return all;
+  }
+
+  /** Returns true if the key can bear any single loss. */
+  public boolean bearsLoss() {
+    return spare > 0 && needed.isEmpty();
+  }
+
+  /** Returns the margin in words. */
+  public String text() {
+    if (spare < 0) {
+      return "key %s cannot sign: it lacks %s with a usable share and enough approvers"
+          .formatted(key, devices(-spare));
+    }
+    if (spare == 0) {
+      return "one more loss and key " + key + " cannot sign";
+    }
+    return "key %s can lose %s".formatted(key, devices(spare))
+        + (needed.isEmpty()
+            ? ""
+            : ", but cannot sign without each of " + String.join(", ", needed));
+  }
+
+  private static String devices(int count) {
+    return count + (count == 1 ? " device" : " devices");
+  }
+}

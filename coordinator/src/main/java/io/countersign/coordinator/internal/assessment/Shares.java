@@ -1,0 +1,276 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.StatusView;
+import io.countersign.protocol.evidence.KeyEpochs;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.HotStandbys;
+import io.countersign.protocol.evidence.internal.Roster;
+import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.LockState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+
+/** Works out which shares of a ring can be used, now and ever. All findings start from this. */
+final class Shares {
+  private static final String UP = "up";
+  private static final Set<String> ANSWERING = Set.of(UP, "no-shares");
+
+  private final Ring ring;
+  private final Roster roster;
+  private final StatusView status;
+  private final Map<String, StatusView.DeviceView> devices = new HashMap<>();
+  private final Map<List<String>, LocksView.Share> locks = new HashMap<>();
+
+  /** By key and device. */
+  private final Map<List<String>, List<StatusView.AgentView>> approvers = new HashMap<>();
+
+  private final Map<String, Margin> margins = new HashMap<>();
+  private final Map<String, Optional<Loss>> losses = new HashMap<>();
+
+  /** The reason why a key will never sign again. */
+  enum Loss {
+    SHARES,
+    APPROVERS
+  }
+
+  Shares(Ring ring, StatusView status, LocksView locks) {
+    this.ring = ring;
+    this.roster = Roster.of(ring.configuration());
+    this.status = status;
+    status.devices().forEach(device -> devices.put(device.name(), device));
+    locks.shares().forEach(lock -> this.locks.put(List.of(lock.key(), lock.device()), lock));
+    for (StatusView.AgentView agent : status.agents()) {
+      for (String key : agent.keys()) {
+        approvers.computeIfAbsent(List.of(key, agent.device()), k -> new ArrayList<>()).add(agent);
+      }
+    }
+  }
+
+  Ring ring() {
+    return ring;
+  }
+
+  StatusView status() {
+    return status;
+  }
+
+  /** Returns the keys that are not deleted. */
+  List<Ring.KeySet> keys() {
+    return ring.keys().stream().filter(key -> !key.deleted()).toList();
+  }
+
+  /** Returns the keys that are neither deleted nor lost. */
+  List<Ring.KeySet> living() {
+    return keys().stream().filter(key -> loss(key).isEmpty()).toList();
+  }
+
+  List<Ring.KeySet> livingAt(String device) {
+    return living().stream().filter(key -> key.indexOf(device).isPresent()).toList();
+  }
+
+  /** Returns a key's unrevoked devices. */
+  List<String> holders(Ring.KeySet key) {
+    return roster.devices(key.record());
+  }
+
+  List<String> holders(Ring.KeySet key, Predicate<Share> state) {
+    return holders(key).stream().filter(device -> state.test(of(key, device))).toList();
+  }
+
+  Optional<LocksView.Share> lock(Ring.KeySet key, String device) {
+    return Optional.ofNullable(locks.get(List.of(key.name(), device)));
+  }
+
+  boolean reports(String device, DeviceCondition condition) {
+    StatusView.DeviceView view = devices.get(device);
+    return view != null
+        && view.alarms().stream().anyMatch(alarm -> alarm.event().equals(condition.label()));
+  }
+
+  Share of(Ring.KeySet key, String device) {
+    StatusView.DeviceView view = devices.get(device);
+    if (view == null || !ANSWERING.contains(view.state())) {
+      return Share.AWAY;
+    }
+    boolean absent = KeyEpochs.absent(ring, key.name()).contains(device);
+    if (lock(key, device).filter(this::isLost).isPresent()) {
+      return Share.LOCK_LOST;
+    }
+    if (view.keys().contains(label(key))) {
+      return reports(device, DeviceCondition.RESTORE_UNCONFIRMED) && !isAdmin(key)
+          ? Share.UNCONFIRMED
+          : Share.USABLE;
+    }
+    if (reports(device, DeviceCondition.SHARE_MISSING)) {
+      return Share.MISSING;
+    }
+    return absent ? Share.BEHIND : Share.CLOSED;
+  }
+
+  private boolean isLost(LocksView.Share lock) {
+    return lock.state().equals(LockState.LOCKED) && lock.agents().size() < lock.need();
+  }
+
+  private static String label(Ring.KeySet key) {
+    return key.sharing(SigningMode.PARALLEL)
+        .or(() -> key.sharing(SigningMode.SERIAL))
+        .map(sharing -> key.name() + "/" + sharing.family().label())
+        .orElseThrow();
+  }
+
+  static boolean isAdmin(Ring.KeySet key) {
+    return key.name().equals(RingRecord.SWA);
+  }
+
+  /** Returns the approvers of a key at a device that can be asked now. */
+  List<String> available(Ring.KeySet key, String device) {
+    return approvers(key, device).stream()
+        .filter(agent -> agent.state().equals(UP))
+        .map(StatusView.AgentView::name)
+        .toList();
+  }
+
+  /** Returns the unrevoked approvers of a key at a device. */
+  List<StatusView.AgentView> approvers(Ring.KeySet key, String device) {
+    return approvers.getOrDefault(List.of(key.name(), device), List.of()).stream()
+        .filter(agent -> !agent.state().equals("revoked"))
+        .toList();
+  }
+
+  /** Returns how many available approvers a device has beyond its quorum, and its lock's. */
+  int spareApprovers(Ring.KeySet key, String device) {
+    return spare(key, device, available(key, device), "");
+  }
+
+  /** Like {@link #spareApprovers}, if all nodes were up and all cards renewed. */
+  int spareOnRecord(Ring.KeySet key, String device) {
+    List<String> names = approvers(key, device).stream().map(StatusView.AgentView::name).toList();
+    return distinct(names, "") - ring.quorum(key, device);
+  }
+
+  private int spare(Ring.KeySet key, String device, List<String> names, String without) {
+    int spare = distinct(names, without) - ring.quorum(key, device);
+    return lock(key, device)
+        .filter(lock -> lock.state().equals(LockState.LOCKED))
+        .map(
+            lock ->
+                distinct(names.stream().filter(lock.agents()::contains).toList(), without)
+                    - lock.need())
+        .map(ofLock -> Math.min(ofLock, spare))
+        .orElse(spare);
+  }
+
+  /** A person and their role count once. */
+  private int distinct(List<String> names, String without) {
+    return roster.distinct(
+        names.stream().filter(name -> !name.equals(without)).toList(),
+        holder -> !holder.name().equals(without));
+  }
+
+  List<Margin> margins() {
+    return keys().stream().map(this::margin).toList();
+  }
+
+  Margin margin(Ring.KeySet key) {
+    return margins.computeIfAbsent(key.name(), name -> count(key));
+  }
+
+  private Margin count(Ring.KeySet key) {
+    List<String> able =
+        holders(key, Share.USABLE::equals).stream()
+            .filter(device -> spareApprovers(key, device) >= 0)
+            .toList();
+    int spare = able.size() - key.record().threshold();
+    // One loss costs a device at most one approval, so it stops only those without a spare one.
+    List<String> tight = able.stream().filter(device -> spareApprovers(key, device) == 0).toList();
+    List<String> needed =
+        spare <= 0 || tight.size() <= spare
+            ? List.of()
+            : status.agents().stream()
+                .map(StatusView.AgentView::name)
+                .distinct()
+                .filter(agent -> stoppedWithout(agent, key, tight) > spare)
+                .toList();
+    return new Margin(key.name(), KeyEpochs.epoch(key), spare, needed);
+  }
+
+  private long stoppedWithout(String agent, Ring.KeySet key, List<String> among) {
+    return among.stream()
+        .filter(device -> spare(key, device, available(key, device), agent) < 0)
+        .count();
+  }
+
+  /** A device that is away, or whose directory may still exist elsewhere, counts as kept. */
+  Optional<Loss> loss(Ring.KeySet key) {
+    return losses.computeIfAbsent(key.name(), name -> findLoss(key));
+  }
+
+  private Optional<Loss> findLoss(Ring.KeySet key) {
+    int threshold = key.record().threshold();
+    List<String> absent = KeyEpochs.absent(ring, key.name());
+    List<String> kept =
+        holders(key).stream()
+            .filter(device -> !absent.contains(device))
+            .filter(device -> of(key, device) != Share.LOCK_LOST || isInCopy(key, device))
+            .toList();
+    if (kept.size() < threshold) {
+      return Optional.of(Loss.SHARES);
+    }
+    // Only the admin key, or a class at its device, adds approvers; and only with the key's
+    // consent.
+    boolean closed = isAdmin(key) || ring.settings(key.name()).ownerConsent();
+    long staffed =
+        kept.stream()
+            .filter(device -> spareOnRecord(key, device) >= 0 || hasClass(key, device))
+            .count();
+    return closed && staffed < threshold ? Optional.of(Loss.APPROVERS) : Optional.empty();
+  }
+
+  private boolean hasClass(Ring.KeySet key, String device) {
+    return ring.policy().classes().stream()
+        .anyMatch(local -> local.device().equals(device) && local.keys().contains(key.name()));
+  }
+
+  /** Returns true if a listed copy has a device's present share of a key, in a form that opens. */
+  boolean isInCopy(Ring.KeySet key, String device) {
+    return ring.policy().custody().copiesOf(device).stream()
+        .filter(copy -> !HotStandbys.isHot(copy) || of(key, device) != Share.LOCK_LOST)
+        .filter(copy -> !CopyState.of(ring, copy).state().equals(CopyState.STALE))
+        .anyMatch(copy -> CopyState.usableKeys(ring, copy).contains(key));
+  }
+
+  /** Returns what follows for some keys, as a clause after a semicolon; or nothing. */
+  String effect(Collection<Ring.KeySet> keys) {
+    List<String> stopped = named(keys, spare -> spare < 0);
+    if (!stopped.isEmpty()) {
+      return "; %s cannot sign".formatted(Wording.of("key", stopped));
+    }
+    List<String> tight = named(keys, spare -> spare == 0);
+    return tight.isEmpty()
+        ? ""
+        : "; one more loss and %s cannot sign".formatted(Wording.of("key", tight));
+  }
+
+  boolean stopsAny(Collection<Ring.KeySet> keys) {
+    return !named(keys, spare -> spare < 0).isEmpty();
+  }
+
+  private List<String> named(Collection<Ring.KeySet> keys, IntPredicate spare) {
+    return keys.stream()
+        .filter(key -> spare.test(margin(key).spare()))
+        .map(Ring.KeySet::name)
+        .distinct()
+        .toList();
+  }
+}

@@ -1,0 +1,33 @@
+package io.countersign.deploy.doctor.internal;
+
+import io.countersign.coordinator.internal.assessment.ExpiryFindings;
+import io.countersign.deploy.doctor.Diagnosis;
+import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import java.util.Comparator;
+import java.util.List;
+
+/** Builds the results of checks. */
+final class Diagnoses {
+  static final String RENEW = "run '" + ExpiryFindings.RENEW.line() + "'";
+
+  private Diagnoses() {}
+
+  static Diagnosis of(String subject, Verdict verdict, String text) {
+    return new Diagnosis(subject, verdict, text, List.of());
+  }
+
+  static Diagnosis good(String subject, String text) {
+    return of(subject, Verdict.GOOD, text);
+  }
+
+  static Diagnosis wrong(String subject, String text) {
+    return of(subject, Verdict.WRONG, text);
+  }
+
+  /** Returns a group whose verdict is the worst of its parts'. */
+  static Diagnosis group(String subject, List<Diagnosis> parts) {
+    Verdict worst =
+        parts.stream().map(Diagnosis::verdict).max(Comparator.naturalOrder()).orElse(Verdict.GOOD);
+    return new Diagnosis(subject, worst, "", parts);
+  }
+}

@@ -1,0 +1,126 @@
+package io.countersign.deploy.doctor.internal;
+
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.deploy.doctor.Diagnosis;
+import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.deploy.local.LocalRing;
+import io.countersign.deploy.local.NodeProcess;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What {@code doctor} finds.
+ *
+ * @param machine the checks of this machine's files and processes
+ * @param findings the ring's assessment, and what this machine knows of its standbys and services
+ */
+public record Examination(Diagnosis machine, List<Finding> findings) {
+  /** Runs all checks. A failed check does not prevent the others. */
+  public static Examination of(RingFolder ring, Clock clock) throws InterruptedException {
+    String name = "ring " + ring.path().getFileName();
+    List<Diagnosis> parts = new ArrayList<>();
+    for (Path staged : ring.stagedRestores()) {
+      parts.add(
+          Diagnoses.of(
+              "restore",
+              Verdict.NOTE,
+              staged
+                  + " holds the decrypted files of an unfinished restore: repeat countersign backup restore, or delete it"));
+    }
+    if (!Files.isDirectory(ring.path())) {
+      parts.add(missing(ring));
+      return new Examination(Diagnoses.group(name, parts), LocalFindings.of(ring));
+    }
+    RequesterCheck requester = RequesterCheck.of(ring, clock);
+    List<Finding> findings = requester.assessment().with(LocalFindings.of(ring)).findings();
+    parts.add(MachineCheck.of(ring.path()));
+    for (String node : ring.nodeNames()) {
+      parts.add(withoutSymptoms(NodeCheck.of(ring.node(node), clock), findings));
+    }
+    parts.add(supervisor(ring));
+    if (!requester.parts().isEmpty()) {
+      parts.add(Diagnoses.group("service", requester.parts()));
+    }
+    return new Examination(Diagnoses.group(name, parts), findings);
+  }
+
+  /** Returns everything as one tree. */
+  public Diagnosis diagnosis() {
+    List<Diagnosis> parts = new ArrayList<>(machine.parts());
+    findings.forEach(one -> parts.add(Diagnoses.of(one.subject(), verdict(one), one.sentence())));
+    return Diagnoses.group(machine.subject(), parts);
+  }
+
+  /** A fault is this machine's if it is in the files of one of its devices, or in its service. */
+  public Verdict verdict(Finding finding) {
+    if (!finding.state().isFault()) {
+      return Verdict.NOTE;
+    }
+    boolean here =
+        machine.parts().stream()
+            .map(Diagnosis::subject)
+            .anyMatch(
+                node ->
+                    lacksShare(finding, node)
+                        || finding.subject().equals("crypto service " + node));
+    return here ? Verdict.WRONG : Verdict.AWAY;
+  }
+
+  private static boolean lacksShare(Finding finding, String node) {
+    return finding.cause().equals("share-missing")
+        && List.of(finding.subject().split(",? ")).contains(node);
+  }
+
+  private static Diagnosis withoutSymptoms(Diagnosis node, List<Finding> findings) {
+    return findings.stream().noneMatch(one -> lacksShare(one, node.subject()))
+        ? node
+        : Diagnoses.group(
+            node.subject(),
+            node.parts().stream().filter(part -> !part.subject().equals("shares")).toList());
+  }
+
+  private static Diagnosis missing(RingFolder ring) {
+    if (Files.isDirectory(ring.ceremony())) {
+      return Diagnoses.wrong(
+          "ceremony",
+          "the ceremony that creates this ring is not finished: run the same command again, or end"
+              + " it with countersign ring ceremony abort");
+    }
+    return Diagnoses.wrong(
+        "folder", ring.path() + " is missing: create a ring with countersign up, or give --home");
+  }
+
+  /** Checks that something restarts nodes that exit. */
+  private static Diagnosis supervisor(RingFolder ring) {
+    try {
+      if (new LocalRing(ring).supervisor().isPresent()) {
+        return Diagnoses.good("supervisor", "runs");
+      }
+      boolean any = false;
+      boolean external = false;
+      for (String name : ring.nodeNames()) {
+        NodeProcess node = new NodeProcess(ring.node(name));
+        boolean supervised = node.alive().isPresent();
+        any |= supervised;
+        external |= !supervised && node.find().isPresent();
+      }
+      if (external && !any) {
+        return Diagnoses.good("supervisor", "nodes are started from outside, as by systemd");
+      }
+      return Diagnoses.of(
+          "supervisor",
+          Verdict.NOTE,
+          any
+              ? "nodes are running, but no supervisor would restart them: run countersign up"
+              : "nothing of this ring runs here: countersign up");
+    } catch (IOException e) {
+      return Diagnoses.wrong("supervisor", "its state cannot be read: " + Causes.of(e));
+    }
+  }
+}

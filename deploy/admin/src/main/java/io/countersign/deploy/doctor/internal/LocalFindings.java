@@ -1,0 +1,32 @@
+package io.countersign.deploy.doctor.internal;
+
+import io.countersign.admin.internal.backup.StandbyReport;
+import io.countersign.admin.internal.service.ServiceHealth;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The findings that only this machine can make: of its hot standbys and its crypto services. */
+public final class LocalFindings {
+  private LocalFindings() {}
+
+  public static List<Finding> of(RingFolder folder) throws InterruptedException {
+    List<Finding> found = new ArrayList<>(ServiceHealth.findings(folder));
+    try {
+      for (CopyState copy : StandbyReport.failing(folder)) {
+        String subject = "hot standby of " + copy.party();
+        found.add(Finding.of("standby-stale", subject, State.NEEDS_STEP, copy.reason()));
+      }
+    } catch (IOException | EvidenceException e) {
+      String text = "cannot be checked: " + Causes.of(e);
+      found.add(Finding.of("standby-stale", "hot standbys", State.NEEDS_STEP, text));
+    }
+    return found;
+  }
+}

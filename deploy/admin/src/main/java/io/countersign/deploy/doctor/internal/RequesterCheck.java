@@ -1,0 +1,89 @@
+package io.countersign.deploy.doctor.internal;
+
+import io.countersign.coordinator.internal.assessment.Assessment;
+import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.deploy.client.ApiClient;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.config.ClientConfig;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.doctor.Diagnosis;
+import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.tls.TlsException;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The checks of this machine's requester, and the assessment that it gives access to. Both are
+ * empty if there is none.
+ */
+record RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
+  static RequesterCheck of(RingFolder folder, Clock clock) throws InterruptedException {
+    List<Diagnosis> parts = new ArrayList<>();
+    try {
+      if (folder.hasRequester()) {
+        ClientConfig config = NodeConfigReader.readClient(folder.clientConfig());
+        try (NodeKeys keys = NodeKeys.open(config.sources(), clock)) {
+          parts.add(
+              Diagnoses.good(
+                  "requester", config.requester() + "'s keys match the configuration record"));
+          Facts facts = facts(new ApiClient(config, keys, clock), keys.ring(), clock, parts);
+          parts.addAll(HeldKeysCheck.of(keys.ring()));
+          return new RequesterCheck(parts, Assessment.of(facts));
+        }
+      }
+    } catch (ConfigException e) {
+      e.problems().forEach(problem -> parts.add(Diagnoses.wrong("requester", problem)));
+    } catch (TlsException e) {
+      parts.add(Diagnoses.wrong("requester", String.valueOf(e.getMessage())));
+    }
+    return new RequesterCheck(parts, new Assessment(List.of(), List.of()));
+  }
+
+  private static Facts facts(ApiClient api, Ring ring, Clock clock, List<Diagnosis> parts)
+      throws InterruptedException {
+    try {
+      Facts facts = RingFacts.read(api, ring, clock, () -> catchUp(api, ring));
+      parts.add(
+          Diagnoses.good(
+              "coordinator", facts.reports().orElseThrow().status().coordinator() + " answers"));
+      parts.addAll(CaCheck.of(api, ring));
+      Publication.of(api, ring, /* fetch= */ true, clock.instant())
+          .forEach(
+              one ->
+                  parts.add(
+                      Diagnoses.of(
+                          one.subject(), one.works() ? Verdict.GOOD : Verdict.AWAY, one.text())));
+      parts.addAll(IssuerCheck.of(ring));
+      return facts;
+    } catch (ApiException e) {
+      parts.add(Diagnoses.of("coordinator", Verdict.AWAY, String.valueOf(e.getMessage())));
+    } catch (EvidenceException e) {
+      parts.add(
+          Diagnoses.of(
+              "coordinator", Verdict.AWAY, "has a record that is not valid: " + e.getMessage()));
+    }
+    return RingFacts.ofRecord(ring, clock);
+  }
+
+  /** Takes later records, such as that of a scheduled refresh, without storing them. */
+  private static void catchUp(ApiClient api, Ring ring) throws InterruptedException {
+    for (long wanted = ring.sequence() + 1, last = api.status().record();
+        wanted <= last;
+        wanted++) {
+      Optional<String> text = api.record(wanted);
+      if (text.isEmpty()) {
+        return;
+      }
+      if (ring.sequence() < wanted) { // The connection may have fetched it by itself.
+        ring.take(ring.next(text.get()));
+      }
+    }
+  }
+}

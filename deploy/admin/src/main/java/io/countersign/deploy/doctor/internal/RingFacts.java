@@ -1,0 +1,52 @@
+package io.countersign.deploy.doctor.internal;
+
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.custody.RecordProgress;
+import io.countersign.coordinator.internal.status.PolicyDetails;
+import io.countersign.deploy.client.ApiClient;
+import io.countersign.protocol.evidence.Ring;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+
+/** Collects the facts for an assessment through the coordinator's API. */
+public final class RingFacts {
+  private RingFacts() {}
+
+  /** Brings the ring's records up to the coordinator's. */
+  @FunctionalInterface
+  public interface CatchUp {
+    void run() throws InterruptedException;
+  }
+
+  public static Facts read(ApiClient api, Ring ring, Clock clock, CatchUp catchUp)
+      throws InterruptedException {
+    StatusView status = api.status();
+    if (ring.sequence() < status.record()) {
+      catchUp.run();
+      status = api.status(); // Further records may have come meanwhile.
+    }
+    boolean serves = status.halted().isEmpty();
+    boolean detailed = PolicyDetails.exist(ring);
+    Facts.Reports reports =
+        new Facts.Reports(
+            status,
+            detailed ? api.locks() : new LocksView(List.of()),
+            detailed && serves ? api.custody().orders() : List.of(),
+            serves ? promised(api, ring) : List.of());
+    return new Facts(
+        ring.snapshot(), clock.instant(), Optional.of(reports), serves ? api.tokens() : List.of());
+  }
+
+  /** Returns what is known while no coordinator answers. */
+  static Facts ofRecord(Ring ring, Clock clock) {
+    return new Facts(ring.snapshot(), clock.instant(), Optional.empty(), List.of());
+  }
+
+  private static List<String> promised(ApiClient api, Ring ring) throws InterruptedException {
+    RecordProgress progress = api.progress();
+    return progress.record() == ring.sequence() ? progress.bound() : List.of();
+  }
+}

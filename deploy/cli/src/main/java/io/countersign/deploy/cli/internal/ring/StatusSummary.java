@@ -1,0 +1,132 @@
+package io.countersign.deploy.cli.internal.ring;
+
+import io.countersign.admin.internal.ring.RingStatus;
+import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.Wording;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.KeyType;
+import io.countersign.protocol.internal.backup.CopyState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Formats a ring's status for one screen, however large the ring is. */
+final class StatusSummary {
+  private static final int KEYS_SHOWN = 8;
+  private static final int REQUESTS_SHOWN = 3;
+
+  private StatusSummary() {}
+
+  static List<String> lines(RingStatus found) {
+    StatusView status = found.status();
+    List<String> lines = new ArrayList<>();
+    lines.add(row("devices", devices(status)));
+    lines.add(row("approvers", approvers(status)));
+    lines.addAll(rows("keys", keys(found)));
+    lines.add(row("backups", backups(found)));
+    lines.addAll(rows("requests", requests(status)));
+    return lines;
+  }
+
+  private static String row(String label, String text) {
+    return "%-10s %s".formatted(label, text);
+  }
+
+  private static List<String> rows(String label, List<String> texts) {
+    return IntStream.range(0, texts.size())
+        .mapToObj(i -> row(i == 0 ? label : "", texts.get(i)))
+        .toList();
+  }
+
+  private static <T> String grouped(
+      Stream<T> all, Function<T, String> by, Function<T, String> name) {
+    Map<String, Set<String>> groups = new LinkedHashMap<>();
+    all.forEach(
+        one ->
+            groups.computeIfAbsent(by.apply(one), k -> new LinkedHashSet<>()).add(name.apply(one)));
+    return groups.entrySet().stream()
+        .map(group -> group.getKey() + ": " + Wording.list(group.getValue()))
+        .collect(Collectors.joining("; "));
+  }
+
+  private static String devices(StatusView status) {
+    return grouped(
+        status.devices().stream().filter(device -> !device.state().equals("revoked")),
+        StatusView.DeviceView::state,
+        StatusView.DeviceView::name);
+  }
+
+  private static String approvers(StatusView status) {
+    return grouped(
+        status.agents().stream().filter(agent -> !agent.state().equals("revoked")),
+        agent ->
+            !agent.state().equals("up")
+                ? agent.state()
+                : agent.node().isEmpty() ? "people" : "machines",
+        StatusView.AgentView::name);
+  }
+
+  /** Those with the least margin come first if not all fit. */
+  private static List<String> keys(RingStatus found) {
+    Map<String, Integer> spare = new HashMap<>();
+    found.assessment().margins().forEach(margin -> spare.put(margin.key(), margin.spare()));
+    List<StatusView.KeyView> keys =
+        new ArrayList<>(
+            found.status().keys().stream().filter(k -> !k.text().equals("deleted")).toList());
+    if (keys.size() > KEYS_SHOWN) {
+      keys.sort(Comparator.comparing(key -> spare.getOrDefault(key.name(), 0)));
+    }
+    List<String> lines = new ArrayList<>();
+    for (StatusView.KeyView key : keys.subList(0, Math.min(KEYS_SHOWN, keys.size()))) {
+      Custody custody = found.ring().policy().custody();
+      lines.add(
+          "%-10s %-9s %-8s %d-of-%d  margin %s%s%s"
+              .formatted(
+                  key.name(),
+                  key.name().equals(RingRecord.SWA) ? "admin key" : key.purpose(),
+                  KeyType.describe(key.bits()),
+                  key.threshold(),
+                  key.of(),
+                  spare.containsKey(key.name()) ? spare.get(key.name()) : "unknown",
+                  custody.isLocked(key.name()) ? ", unlock " + custody.unlock(key.name()) : "",
+                  key.imported() ? ", imported" : ""));
+    }
+    if (keys.size() > KEYS_SHOWN) {
+      lines.add("and " + (keys.size() - KEYS_SHOWN) + " more");
+    }
+    return lines;
+  }
+
+  private static String backups(RingStatus found) {
+    Set<String> best =
+        CopyState.best(found.ring()).stream().map(CopyState::id).collect(Collectors.toSet());
+    return best.isEmpty()
+        ? "none"
+        : grouped(
+            found.copies().stream().filter(copy -> best.contains(copy.id())),
+            CopyState::state,
+            copy ->
+                copy.party()
+                    + (copy.kind().equals(Custody.Copy.BACKUP) ? "" : " (" + copy.kind() + ")"));
+  }
+
+  private static List<String> requests(StatusView status) {
+    return Stream.concat(
+            Stream.of(status.open() + " open"),
+            status.requests().stream()
+                .filter(request -> !request.over())
+                .limit(REQUESTS_SHOWN)
+                .map(StatusText::request))
+        .toList();
+  }
+}

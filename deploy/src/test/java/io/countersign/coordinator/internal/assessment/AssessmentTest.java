@@ -1,0 +1,257 @@
+package io.countersign.coordinator.internal.assessment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.deploy.cli.CountersignCommand;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.LockState;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Each situation gives one finding, and each command of its cure parses. */
+class AssessmentTest {
+  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final String MAIN = TestRing.MAIN;
+  private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
+
+  private final TestPeople people = new TestPeople(MADE);
+  private final Ring ring = MADE.freshRing();
+  private final TestReports reports = new TestReports(ring);
+
+  @BeforeEach
+  void handOver() {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+  }
+
+  private Assessment assessment() {
+    Assessment found = Assessment.of(reports.facts());
+    found.findings().stream()
+        .flatMap(finding -> finding.cure().stream())
+        .filter(step -> !step.command().isEmpty())
+        .map(step -> step.command().toArray(String[]::new))
+        .forEach(
+            words ->
+                assertThat(CountersignCommand.commandLine(words).parseArgs(words).unmatched())
+                    .isEmpty());
+    return found;
+  }
+
+  private Finding only(String cause, State state) {
+    List<Finding> found = assessment().findings();
+    assertThat(found).extracting(Finding::cause).containsExactly(cause);
+    assertThat(found.get(0).state()).isEqualTo(state);
+    return found.get(0);
+  }
+
+  private static List<String> commands(Finding finding) {
+    return finding.cure().stream()
+        .filter(step -> !step.command().isEmpty())
+        .map(step -> String.join(" ", step.command()))
+        .filter(line -> !line.startsWith("ring join") && !line.startsWith("backup seal"))
+        .map(line -> line.replace(".join", ""))
+        .toList();
+  }
+
+  private int margin() {
+    return assessment().margins().stream()
+        .filter(m -> m.key().equals(MAIN))
+        .findFirst()
+        .orElseThrow()
+        .spare();
+  }
+
+  private void lock(String mode) {
+    people.take(ring, RingChange.of(ring).custody(custody -> custody.withUnlock(MAIN, mode)));
+    DEVICES.forEach(device -> reports.lock(device, LockState.LOCKED, "", "ada", "bo", "cy"));
+  }
+
+  private void backUp(String device, String... custodians) {
+    List<Custody.Custodian> cards =
+        Stream.of(custodians)
+            .map(
+                name -> new Custody.Custodian(name, Octets.of(people.agreement(name).spki()).hex()))
+            .toList();
+    Custody.Copy copy =
+        CopyEntries.draft(ring, ring.party(device).orElseThrow(), Custody.Copy.BACKUP, 2, cards);
+    people.take(ring, RingChange.of(ring).custody(custody -> custody.with(copy)));
+  }
+
+  @Test
+  void aHealthyRingHasNoFinding() {
+    lock(Custody.Storage.REQUEST);
+    assertThat(assessment().findings()).isEmpty();
+    assertThat(margin()).isEqualTo(1);
+  }
+
+  @Test
+  void aLostLockCostsTheMargin() {
+    lock(Custody.Storage.REQUEST);
+    reports.lock("device-1", LockState.LOCKED, "lost", "ada");
+
+    Finding found = only("lock-lost", State.NEEDS_STEP);
+    assertThat(margin()).isZero();
+    assertThat(found.text()).endsWith("one more loss and key main cannot sign");
+    assertThat(commands(found)).containsExactly("device replace device-1 --with device-4");
+  }
+
+  @Test
+  void aKeyWithTooFewLocksIsLostAndHidesItsSymptoms() {
+    lock(Custody.Storage.REQUEST);
+    people.take(ring, RingChange.of(ring).refresh(MAIN));
+    reports
+        .lock("device-1", LockState.LOCKED, "lost", "ada")
+        .lock("device-2", LockState.LOCKED, "lost");
+    reports.blocked("device-1", "refused");
+
+    assertThat(commands(only("key-lost", State.LOST)))
+        .containsExactly("key reshare main --cancel", "key delete main");
+  }
+
+  @Test
+  void aDeviceThatIsAwayMayStillHaveItsLock() {
+    lock(Custody.Storage.REQUEST);
+    reports.lock("device-1", LockState.LOCKED, "lost", "ada").state("down", "device-2");
+
+    assertThat(assessment().findings()).extracting(Finding::state).containsOnly(State.NEEDS_STEP);
+    assertThat(margin()).isEqualTo(-1);
+  }
+
+  @Test
+  void aLockForEarlierCardsDependsOnThoseCards() {
+    lock(Custody.Storage.REQUEST);
+    DEVICES.forEach(one -> reports.lock(one, LockState.LOCKED, "for earlier cards", "ada", "bo"));
+
+    assertThat(commands(only("lock-behind", State.ADVICE))).containsExactly("key unlock main");
+    assertThat(assessment().margins()).anyMatch(one -> one.needed().equals(List.of("ada", "bo")));
+  }
+
+  @Test
+  void aKeyThatIsArmedOnTooFewDevicesNeedsAnUnlock() {
+    lock(Custody.Storage.ARMING);
+    reports.lock("device-1", LockState.ARMED, "", "ada", "bo", "cy");
+    assertThat(commands(only("key-locked", State.NEEDS_STEP))).containsExactly("key unlock main");
+
+    reports.lock("device-2", LockState.ARMED, "", "ada", "bo", "cy");
+    only("key-locked", State.ADVICE);
+  }
+
+  @Test
+  void anOldCopyOfADeviceIsReplacedAfterThePendingOrderIsCancelled() {
+    people.take(ring, RingChange.of(ring).refresh(MAIN));
+    reports.condition(DeviceCondition.SHARE_MISSING, "device-2").blocked("device-2", "refused");
+
+    Finding found = only("share-missing", State.NEEDS_STEP);
+    assertThat(found.text()).doesNotContain("guard").contains("resharing of key main stands still");
+    assertThat(commands(found))
+        .containsExactly("key reshare main --cancel", "device replace device-2 --with device-4");
+  }
+
+  @Test
+  void belowTheThresholdOnlyACopyHelpsUntilItIsStale() {
+    backUp("device-1", "ada", "bo");
+    reports.condition(DeviceCondition.SHARE_MISSING, "device-1", "device-2");
+    assertThat(commands(only("share-missing", State.NEEDS_STEP)))
+        .contains("backup restore FILE --card CARD --card CARD --replace");
+
+    for (String key : List.of(MAIN, RingRecord.SWA)) {
+      people.take(ring, RingChange.of(ring).refresh(key));
+      new TestResharing(MADE).commit(ring, key);
+    }
+    assertThat(commands(only("share-missing", State.NEEDS_STEP))).isEmpty();
+  }
+
+  @Test
+  void aDeviceThatIsDownExplainsTheMarginAndTheResharing() {
+    reports.state("down", "device-3").blocked("device-3", "down");
+
+    Finding found = only("device-down", State.NEEDS_STEP);
+    assertThat(found.text()).contains("one more loss", "stands still");
+    assertThat(found.cure().get(0).condition()).isEmpty();
+    assertThat(found.sentence())
+        .contains("if its directory is lost, run 'countersign device replace device-3");
+  }
+
+  @Test
+  void aRestoredDeviceCountsOnlyForTheAdminKey() {
+    reports.condition(DeviceCondition.RESTORE_UNCONFIRMED, "device-1");
+
+    assertThat(only("restore-unconfirmed", State.NEEDS_STEP).text())
+        .endsWith("key main cannot sign");
+  }
+
+  @Test
+  void aCustodianWhoLeftIsNotNamedAgain() {
+    backUp("device-1", "ada", "bo", "cy");
+    backUp("device-2", "ada", "cy");
+    people.take(ring, people.add(RingChange.of(ring).revoke("cy"), "dee", DEVICES));
+
+    assertThat(commands(only("backup-due", State.NEEDS_STEP)))
+        .containsExactly("backup device-1 device-2 --custodians ada,bo --need 2");
+  }
+
+  @Test
+  void aReplacementNeedsABackupLikeItsPredecessors() {
+    backUp("device-1", "bo", "cy");
+    backUp("device-2", "ada", "bo");
+    TestResharing resharing = new TestResharing(MADE);
+    RingChange change = RingChange.of(ring).put(resharing.newDevice("device-4")).retire("device-1");
+    ring.record().agents().stream()
+        .filter(one -> one.device().equals("device-1") && one.node().isEmpty())
+        .forEach(
+            one ->
+                change.put(
+                    new RingRecord.AgentEntry(
+                        one.name(),
+                        "device-4",
+                        "",
+                        one.userKey(),
+                        one.notAfter(),
+                        false,
+                        List.of())));
+    List<Custody.Holder> holders =
+        Stream.of("device-4", "device-2", "device-3")
+            .map(device -> new Custody.Holder(device, 2, List.of("ada", "bo", "cy")))
+            .toList();
+    people.take(ring, change.reshare(MAIN, 2, holders).reshare(RingRecord.SWA, 2, holders));
+    resharing.commit(ring, MAIN);
+    resharing.commit(ring, RingRecord.SWA);
+
+    assertThat(commands(only("backup-due", State.NEEDS_STEP)))
+        .containsExactly("backup device-2", "backup device-4 --custodians bo,cy --need 2");
+  }
+
+  @Test
+  void peopleWhoAreAllNeededAreNamedOnce() {
+    people.take(ring, RingChange.of(ring).revoke("cy"));
+
+    assertThat(only("no-spare-approver", State.ADVICE).text()).endsWith("each of ada, bo");
+  }
+
+  @Test
+  void aCoordinatorWithFewerRecordsLeavesTheMarginsUnknown() {
+    Facts before = reports.facts();
+    backUp("device-1", "ada", "bo");
+
+    Assessment found = Assessment.of(before);
+    assertThat(found.margins()).isEmpty();
+    assertThat(found.findings()).extracting(Finding::cause).containsExactly("coordinator-behind");
+  }
+
+  @Test
+  void anAdminKeyThatHalfOfTheDevicesCanUseIsNoted() {
+    assertThat(Assessment.of(new TestReports(TestRing.of(2, 4, 2, 2).ring()).facts()).findings())
+        .anyMatch(one -> commands(one).equals(List.of("key reshare swa --threshold 3")));
+  }
+}

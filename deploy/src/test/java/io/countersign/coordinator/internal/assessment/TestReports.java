@@ -1,0 +1,109 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.StatusView;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.testing.TestRing;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What a coordinator would report of a ring in which all is well, until a test says otherwise. */
+final class TestReports {
+  private final Ring ring;
+  private final Map<String, String> states = new HashMap<>();
+  private final Map<String, DeviceCondition> conditions = new HashMap<>();
+  private final Map<List<String>, LocksView.Share> locks = new HashMap<>();
+  private final List<CustodyView.Order> orders = new ArrayList<>();
+
+  TestReports(Ring ring) {
+    this.ring = ring;
+  }
+
+  /** Sets the state of devices or approvers. */
+  TestReports state(String state, String... names) {
+    Stream.of(names).forEach(name -> states.put(name, state));
+    return this;
+  }
+
+  TestReports condition(DeviceCondition condition, String... devices) {
+    Stream.of(devices).forEach(device -> conditions.put(device, condition));
+    return condition == DeviceCondition.RESTORE_UNCONFIRMED ? this : state("no-shares", devices);
+  }
+
+  /** Reports a lock of the main key that needs two of these cards. */
+  TestReports lock(String device, String state, String problem, String... cards) {
+    locks.put(
+        List.of(TestRing.MAIN, device),
+        new LocksView.Share(TestRing.MAIN, device, state, 2, List.of(cards), problem));
+    return this;
+  }
+
+  TestReports blocked(String device, String reason) {
+    orders.add(
+        new CustodyView.Order(
+            "id",
+            TestRing.MAIN,
+            "ordered",
+            2,
+            List.of(),
+            CustodyView.PREPARING,
+            0,
+            List.of(),
+            2,
+            List.of(new CustodyView.Wait(device, reason, "")),
+            true,
+            List.of(),
+            "waits"));
+    return this;
+  }
+
+  Facts facts() {
+    List<StatusView.DeviceView> devices =
+        ring.parties(Role.DEVICE).stream().map(party -> device(party.name())).toList();
+    List<StatusView.AgentView> agents =
+        devices.stream()
+            .flatMap(one -> ring.agentsOf(one.name()).stream())
+            .map(this::agent)
+            .toList();
+    StatusView status =
+        new StatusView(
+            "test", ring.sequence(), "hub", "", 0, devices, agents, List.of(), 0, List.of());
+    LocksView all = new LocksView(List.copyOf(locks.values()));
+    return new Facts(
+        ring,
+        Instant.EPOCH,
+        Optional.of(new Facts.Reports(status, all, orders, List.of())),
+        List.of());
+  }
+
+  private StatusView.DeviceView device(String name) {
+    String state = ring.revokes(name) ? "revoked" : states.getOrDefault(name, "up");
+    List<String> shares =
+        state.equals("up")
+            ? ring.keysOf(name).stream()
+                .flatMap(
+                    key -> key.families().keySet().stream().map(f -> key.name() + "/" + f.label()))
+                .toList()
+            : List.of();
+    List<StatusView.AlarmView> alarms =
+        Stream.ofNullable(conditions.get(name))
+            .map(one -> new StatusView.AlarmView(one.label(), "notice", 1))
+            .toList();
+    return new StatusView.DeviceView(
+        name, state, "", shares, "", true, 0, "", 0, 0, 0, 0, List.of(), alarms);
+  }
+
+  private StatusView.AgentView agent(Ring.Agent agent) {
+    String state = ring.revokes(agent) ? "revoked" : states.getOrDefault(agent.name(), "up");
+    return new StatusView.AgentView(
+        agent.name(), agent.device(), agent.node(), state, "", "", List.copyOf(agent.keys()));
+  }
+}
