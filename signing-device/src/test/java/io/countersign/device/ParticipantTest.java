@@ -8,11 +8,14 @@ import io.countersign.device.internal.reshare.OrderJournal;
 import io.countersign.device.internal.reshare.Participant;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.engine.P256KeyPair;
+import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.AutomaticRecord.Commit;
 import io.countersign.protocol.evidence.internal.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
@@ -80,7 +83,15 @@ class ParticipantTest {
 
   private void install(String key, Dealing dealing) {
     for (String name : ALL) {
-      MemoryStorage disk = new MemoryStorage(name);
+      disks.put(name, new MemoryStorage(name));
+      restart(name);
+    }
+    addShares(key, dealing);
+  }
+
+  private void addShares(String key, Dealing dealing) {
+    for (String name : ALL) {
+      MemoryStorage disk = disk(name);
       int index = ALL.indexOf(name) + 1;
       ring.key(key)
           .orElseThrow()
@@ -89,8 +100,6 @@ class ParticipantTest {
               (family, sharing) ->
                   disk.shares.put(
                       sharing.keyId(), dealing.share(family, index).load(Bench.ENGINE)));
-      disks.put(name, disk);
-      restart(name);
     }
   }
 
@@ -126,7 +135,11 @@ class ParticipantTest {
   }
 
   private TestRun begin(int epoch) {
-    return new TestRun(ring, order(MAIN), epoch, ALL, this::ask);
+    return begin(MAIN, epoch);
+  }
+
+  private TestRun begin(String key, int epoch) {
+    return new TestRun(ring, order(key), epoch, ALL, this::ask);
   }
 
   private void commit(Commit commit) {
@@ -320,6 +333,150 @@ class ParticipantTest {
     assertThat(KeyEpochs.continuityKey(ring, MAIN, TWO)).isPresent();
   }
 
+  @Test
+  void aRefreshOutdatesACopyForAKeyThatIsAddedLater() throws Exception {
+    refreshInVersion4();
+    Map<String, byte[]> stolen = Map.copyOf(disk(THREE).continuityKeys);
+    refreshInVersion4();
+    String key = addPlainKey();
+    TestRun run = begin(key, 1);
+
+    assertDeclines(ONE, dealToThief(run, THREE), "reshare:continuity");
+    // Neither an outdated key nor the real device's signature of another encryption key will do.
+    IdentitySigner outdated = IdentitySigner.fromPem(stolen.values().iterator().next());
+    SignedKey thiefs = thiefsKey(run, THREE);
+    Octets real = run.run.header().keys().get(2).signature();
+    for (String proof :
+        List.of(
+            Octets.of(outdated.sign(thiefs.vouched(order(key), 1).toByteArray())).hex(),
+            real.hex().substring(thiefs.signature().hex().length()))) {
+      assertDeclines(ONE, dealTo(run, thiefs.with(Octets.ofHex(proof))), "reshare:continuity");
+    }
+
+    commit(run.finish());
+    assertThat(KeyEpochs.continuityKey(ring, key, THREE)).isPresent();
+  }
+
+  @Test
+  void aRefreshOutdatesACopyForAKeyThatTheDeviceJoins() throws Exception {
+    refreshInVersion4();
+    String key = addPlainKey();
+    var holders = order(key).target().devices();
+    people.take(ring, RingChange.of(ring).reshare(key, 2, holders.subList(0, 2)));
+    commit(begin(key, 1).finish());
+    people.take(ring, RingChange.of(ring).reshare(key, 2, holders));
+    TestRun run = begin(key, 2);
+
+    assertDeclines(ONE, dealToThief(run, THREE), "reshare:continuity");
+
+    commit(run.finish());
+  }
+
+  @Test
+  void aSourceDealsToNoKeyInItsOwnNameThatItDidNotOffer() {
+    people.takeInVersion4(ring, RingChange.of(ring).refresh(MAIN));
+
+    assertDeclines(ONE, dealToThief(begin(1), ONE), "reshare:epoch");
+  }
+
+  @Test
+  void continuityKeysOfAForgedCommitGetNoShare() throws Exception {
+    refreshInVersion4();
+    String key = addPlainKey();
+    TestRun run = begin(key, 1);
+    Commit real = run.finish();
+    Map<String, Octets> named = new HashMap<>();
+    real.acknowledgements()
+        .forEach((name, one) -> named.put(name, ContinuityKeys.namedIn(one).orElseThrow()));
+    P256KeyPair thiefs = P256Keys.generate();
+    named.put(THREE, Octets.of(thiefs.spki()));
+    Octets list =
+        ContinuityKeys.list(ALL.stream().map(n -> Optional.ofNullable(named.get(n))).toList());
+    KeyRecord metadata = real.order().keyRecord(real.shared());
+    named.replaceAll(
+        (name, next) ->
+            ContinuityKeys.naming(
+                real.order().acknowledgement(metadata, name), next, list, identity(name)));
+    commit(new Commit(real.order(), real.shared(), named));
+    clean(ONE);
+    restart(ONE);
+    clean(ONE);
+    String file = Octets.of(thiefs.spki()).sha256().hex().substring(0, 32);
+    disk(THREE).continuityKeys.put(file, thiefs.pkcs8Pem()); // From here on, it is the thief.
+    people.take(ring, RingChange.of(ring).refresh(key));
+
+    assertDeclines(ONE, new Deal(begin(key, 2).run.header()), "reshare:forged");
+  }
+
+  @Test
+  void aDeviceOfRelease030TakesPartWhileTheRecordNamesThatBuild() throws Exception {
+    refreshInVersion4();
+    String key = addPlainKey();
+    Software.Build next = new Software.Build("4".repeat(64), "0.4.0", "4".repeat(64), 1);
+    for (Software.Build former :
+        List.of(
+            new Software.Build("3".repeat(64), "0.3.0-SNAPSHOT", "3".repeat(64), 1),
+            Software.Build.running("3".repeat(64)))) {
+      Software both = Software.of(next, List.of(former));
+      people.take(ring, RingChange.of(ring).policy(policy -> policy.with(both)));
+      assertThat(begin(key, 1).run.header().keys())
+          .allMatch(one -> one.signature().length() == 91 + 64);
+    }
+    TestRun during = begin(key, 1);
+    assertThat(ask(ONE, new Deal(during.run.header()))).isInstanceOf(Dealt.class);
+
+    people.take(
+        ring, RingChange.of(ring).policy(policy -> policy.with(Software.of(next, List.of()))));
+
+    assertDeclines(TWO, new Deal(during.run.header()), "reshare:continuity");
+    commit(begin(key, 1).finish());
+  }
+
+  @Test
+  void aDeviceFromAnOldBackupGetsAShareOfALaterKey() throws Exception {
+    people.takeInVersion4(ring, RingChange.of(ring).custody(c -> c.with(backup("old"))));
+    refreshInVersion4();
+    String key = addPlainKey();
+    disk(THREE).continuityKeys.clear();
+    assertDeclines(THREE, new Invite(order(key).id(), 1), "reshare:continuity");
+
+    people.take(
+        ring, RingChange.of(ring).custody(c -> c.with(new Custody.Restore("r1", THREE, "old"))));
+    disk(THREE).restore = Optional.of("r1");
+
+    commit(begin(key, 2).finish());
+  }
+
+  private void refreshInVersion4() throws Exception {
+    people.takeInVersion4(ring, RingChange.of(ring).refresh(MAIN));
+    commit(begin(KeyEpochs.epoch(order(MAIN).key()) + 1).finish());
+    for (String name : ALL) {
+      clean(name);
+    }
+  }
+
+  /** Returns an encryption key that is signed with a device's identity key alone. */
+  private static SignedKey thiefsKey(TestRun run, String device) {
+    Octets key = Octets.of(AgreementKey.fresh().spki());
+    return SignedKey.sign(
+        run.run.order(),
+        run.run.header().epoch(),
+        device,
+        key,
+        statement -> ContinuityKeys.naming(statement, key, Octets.EMPTY, identity(device)));
+  }
+
+  private static Deal dealToThief(TestRun run, String device) {
+    return dealTo(run, thiefsKey(run, device));
+  }
+
+  private static Deal dealTo(TestRun run, SignedKey forged) {
+    RunHeader good = run.run.header();
+    List<SignedKey> keys =
+        good.keys().stream().map(k -> k.device().equals(forged.device()) ? forged : k).toList();
+    return new Deal(new RunHeader(good.order(), good.epoch(), good.sources(), good.row(), keys));
+  }
+
   private Custody.Copy backup(String id) {
     List<Custody.Custodian> custodians =
         Stream.of("kim", "lee")
@@ -476,7 +633,8 @@ class ParticipantTest {
     assertDeclines(ONE, new Deal(run.run.header()), "guard:disarmed");
     shut = Optional.empty();
 
-    assertDeclines(ONE, run.run.deliver(run.deal().get(0), ONE), "reshare:epoch");
+    Dealt other = TestRun.as(Dealt.class, ask(TWO, new Deal(run.run.header())));
+    assertDeclines(ONE, run.run.deliver(other, ONE), "reshare:epoch");
   }
 
   @Test
@@ -500,6 +658,7 @@ class ParticipantTest {
 
   @Test
   void aPlainKeyIsAcknowledgedOnlyAfterItsTrialSignatures() {
+    ALL.forEach(name -> disk(name).shares.clear());
     String key = addPlainKey();
     TestRun run = new TestRun(ring, order(key), 1, ALL, this::ask);
     List<Trial> trials = TestRun.trials(run.deliver(run.deal()));
@@ -531,7 +690,7 @@ class ParticipantTest {
     FurtherKey key = FurtherKey.plain(MADE, "old");
     people.take(ring, key.addedTo(MADE, ring, agents, MADE.identity(TestRing.REQUESTER)));
     people.take(ring, RingChange.of(ring).refresh("old"));
-    install("old", key.dealing());
+    addShares("old", key.dealing());
     return "old";
   }
 }

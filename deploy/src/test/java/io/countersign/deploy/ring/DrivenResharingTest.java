@@ -13,6 +13,7 @@ import io.countersign.device.internal.reshare.ReshareStorage;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -27,6 +28,7 @@ import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SecretList;
+import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,22 +55,14 @@ class DrivenResharingTest {
   private final TestPeople admin = new TestPeople(made);
   private final Ring ring = made.ring();
   private final Map<String, Device> devices = new TreeMap<>();
-  private final Instant now = Instant.now();
+  private Instant now = Instant.now();
   private CustodyDriver driver = newDriver();
   private int replies;
+  private String locked = "";
 
   @Test
   void anImportedKeyIsResharedAlthoughCoordinatorAndDevicesRestartInTheMiddle() {
-    FurtherKey key = FurtherKey.plain(made, KEY);
-    List<String> agents = ring.record().agents().stream().map(RingRecord.AgentEntry::name).toList();
-    admin.take(ring, key.addedTo(made, ring, agents, made.identity(TestRing.REQUESTER)));
-    for (var holder : key.record().devices()) {
-      Device device = new Device(holder.name());
-      device.shares.put(
-          key.shared().keyId(),
-          key.dealing().share(key.shared().family(), holder.index()).load(Engines.best()));
-      devices.put(holder.name(), device);
-    }
+    FurtherKey key = importKey();
     List<Custody.Holder> all = ReshareOrder.holders(ring.configuration(), key.record());
 
     admin.take(ring, RingChange.of(ring).reshare(KEY, 2, all.subList(1, 3)));
@@ -84,6 +78,45 @@ class DrivenResharingTest {
     run(Integer.MAX_VALUE);
     assertHolders("device-1", "device-2", "device-3");
     assertThat(ring.key(KEY).orElseThrow().record().threshold()).isEqualTo(3);
+  }
+
+  @Test
+  void aWaitingRunFollowsTheContinuityKeysOfAnotherKeysCommit() {
+    importKey();
+    Ring.KeySet main = ring.key(TestRing.MAIN).orElseThrow();
+    PublicRecord sharing = main.sharing(SigningMode.PARALLEL).orElseThrow();
+    devices.forEach(
+        (name, device) ->
+            device.shares.put(
+                sharing.keyId(),
+                made.dealing(TestRing.MAIN)
+                    .share(sharing.family(), main.indexOf(name).orElseThrow())
+                    .load(Engines.best())));
+    locked = KEY;
+    admin.takeInVersion4(ring, RingChange.of(ring).refresh(KEY).refresh(TestRing.MAIN));
+    run(Integer.MAX_VALUE);
+    assertThat(KeyEpochs.continuityKey(ring, TestRing.MAIN, "device-3")).isPresent();
+
+    locked = "";
+    now = now.plusSeconds(3);
+    run(Integer.MAX_VALUE);
+
+    assertThat(KeyEpochs.epoch(ring.key(KEY).orElseThrow())).as("the first run").isEqualTo(1);
+    assertThat(KeyEpochs.absent(ring, KEY)).isEmpty();
+  }
+
+  private FurtherKey importKey() {
+    FurtherKey key = FurtherKey.plain(made, KEY);
+    List<String> agents = ring.record().agents().stream().map(RingRecord.AgentEntry::name).toList();
+    admin.take(ring, key.addedTo(made, ring, agents, made.identity(TestRing.REQUESTER)));
+    for (var holder : key.record().devices()) {
+      Device device = new Device(holder.name());
+      device.shares.put(
+          key.shared().keyId(),
+          key.dealing().share(key.shared().family(), holder.index()).load(Engines.best()));
+      devices.put(holder.name(), device);
+    }
+    return key;
   }
 
   /** Checks that the holders have the share of the current epoch, and that nobody has another. */
@@ -229,6 +262,9 @@ class DrivenResharingTest {
 
     @Override
     public ReshareMessage.Source source(Ring current, ReshareOrder order) {
+      if (order.name().equals(locked)) {
+        return ReshareMessage.Source.LOCKED;
+      }
       return isLoaded(order.source().keyId())
           ? ReshareMessage.Source.READY
           : ReshareMessage.Source.NONE;

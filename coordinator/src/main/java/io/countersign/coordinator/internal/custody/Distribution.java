@@ -296,7 +296,10 @@ final class Distribution {
       }
       if (tried) {
         questions.ask(
-            turn, target, "confirm", () -> new ReshareMessage.Confirm(header, allTrials()));
+            turn,
+            target,
+            "confirm",
+            () -> new ReshareMessage.Confirm(run.targetsHeader(), allTrials()));
       } else if (!trials.containsKey(target)) {
         deliver(turn, target);
       }

@@ -6,6 +6,7 @@ import io.countersign.protocol.reshare.internal.ReshareMessage.Source;
 import io.countersign.protocol.reshare.internal.Run;
 import io.countersign.protocol.reshare.internal.RunHeader;
 import io.countersign.protocol.reshare.internal.SignedKey;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Refusal;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,9 @@ final class Invitation {
   /** The same for a target that is new to the key, whose process may not be running yet. */
   static final Duration TIMEOUT_WITH_NEWCOMER = Duration.ofMinutes(2);
 
+  private static final String UNVOUCHED =
+      "it did not sign with its continuity keys of other keys, as release 0.3.0 cannot: upgrade it, or allow its build with 'countersign ring software'";
+
   private final Participants devices;
   private final int epoch;
   private final Instant since;
@@ -33,6 +37,7 @@ final class Invitation {
   private final Map<String, Source> shares = new HashMap<>();
   private final Map<String, SignedKey> keys = new HashMap<>();
   private final Map<String, String> refusals = new HashMap<>();
+  private Octets record = Octets.EMPTY;
   private int highest;
 
   Invitation(Participants devices, int epoch, Instant since) {
@@ -57,6 +62,8 @@ final class Invitation {
           .forEach(key -> keys.put(device, key));
       if (devices.targets().contains(device) && !keys.containsKey(device)) {
         refusals.put(device, "it sent no valid encryption key");
+      } else if (dropIfUnvouched(turn, device)) {
+        refusals.put(device, UNVOUCHED);
       }
     } else if (message instanceof ReshareMessage.Declined declined
         && declined.refusal().code() != Refusal.Code.BUSY) {
@@ -69,8 +76,20 @@ final class Invitation {
     }
   }
 
+  private boolean dropIfUnvouched(Turn turn, String device) {
+    SignedKey key = keys.get(device);
+    return key != null
+        && !key.isVouchedFor(turn.ring(), devices.order(), epoch)
+        && keys.remove(device, key);
+  }
+
   /** Invites those who are missing, and returns the header once the run can go on. */
   Optional<RunHeader> settle(Turn turn) {
+    if (!record.equals(turn.ring().hash())) {
+      // The commit of another key replaces the continuity keys that vouch.
+      record = turn.ring().hash();
+      devices.targets().forEach(device -> dropIfUnvouched(turn, device));
+    }
     List<String> sources = readySources(turn);
     List<String> targets = readyTargets(turn);
     boolean dealable = sources.size() >= devices.sourcesNeeded();

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * The keys by which a resharing outdates a stolen copy of a device's folder. A device's identity
@@ -21,9 +22,14 @@ import java.util.function.UnaryOperator;
  * announced keys, and every acknowledgement lists them all. The commit can then name no other key
  * for a device than that of whoever received its share.
  *
+ * <p>A device has no continuity key for a key that was added or that it joins. Its continuity keys
+ * of other keys then vouch for its announcement. Only sources check vouchers, and no record has
+ * any.
+ *
  * <pre>
  *   signature        identity signature (64) || continuity signature (64, if a key is recorded)
- *   announcement     next continuity key (91) || signature of (statement || that key)
+ *   announcement     next continuity key (91) || signature of (statement || that key) || vouchers
+ *   vouchers         a signature (64) by each vouching continuity key, in the order of the keys
  *   acknowledgement  next continuity key (91) || list || signature of (statement || key || list)
  *   list             for each new holder, the first 16 bytes of its key's SHA-256, or zeros
  * </pre>
@@ -32,6 +38,9 @@ public final class ContinuityKeys {
   private static final int SIGNATURE_BYTES = 64;
   private static final int KEY_BYTES = 91;
   private static final int HASH_BYTES = 16;
+
+  /** The versions up to 0.3, and that of a former build which is known only by its hash. */
+  private static final Pattern WITHOUT_VOUCHERS = Pattern.compile("(0\\.[0-3]\\..*)?");
 
   private ContinuityKeys() {}
 
@@ -55,12 +64,16 @@ public final class ContinuityKeys {
     }
     byte[] signed = statement.toByteArray();
     byte[] first = slice(signature, 0, SIGNATURE_BYTES).toByteArray();
-    byte[] second = slice(signature, SIGNATURE_BYTES, signature.length()).toByteArray();
+    Octets second = slice(signature, SIGNATURE_BYTES, signature.length());
     return ring.party(device).filter(party -> party.verify(signed, first)).isPresent()
-        && (recorded.isEmpty()
-            || parsed(recorded.get())
-                .filter(one -> IdentityVerifier.verify(one, signed, second))
-                .isPresent());
+        && (recorded.isEmpty() || verifies(recorded.get(), statement, second));
+  }
+
+  private static boolean verifies(Octets key, Octets statement, Octets signature) {
+    return parsed(key)
+        .filter(
+            one -> IdentityVerifier.verify(one, statement.toByteArray(), signature.toByteArray()))
+        .isPresent();
   }
 
   /**
@@ -73,6 +86,73 @@ public final class ContinuityKeys {
       Octets statement, Octets next, Octets list, UnaryOperator<Octets> signer) {
     Octets named = joined(next, list);
     return joined(named, signer.apply(joined(statement, named)));
+  }
+
+  /**
+   * Returns the keys whose continuity keys vouch for a device that has none for this key. All of
+   * them do: a ring's state does not tell which is the newest, and one may stem from a forged
+   * commit. None does while the record allows a build that can neither make nor read vouchers.
+   */
+  public static List<String> vouching(Ring ring, String key, String device) {
+    if (KeyEpochs.continuityKey(ring, key, device).isPresent()
+        || ring.policy().software().builds().stream()
+            .anyMatch(build -> WITHOUT_VOUCHERS.matcher(build.version()).matches())) {
+      return List.of();
+    }
+    return ring.keys().stream()
+        .map(Ring.KeySet::name)
+        .filter(other -> KeyEpochs.continuityKey(ring, other, device).isPresent())
+        .toList();
+  }
+
+  /** Returns an announcement without its vouchers. */
+  public static Octets withoutVouchers(Ring ring, String key, String device, Octets announcement) {
+    return areUsed(ring) && KeyEpochs.continuityKey(ring, key, device).isEmpty()
+        ? slice(announcement, 0, Math.min(announcement.length(), KEY_BYTES + SIGNATURE_BYTES))
+        : announcement;
+  }
+
+  /** Returns an announcement with one more voucher. */
+  public static Octets withVoucher(Octets announcement, Octets voucher) {
+    return joined(announcement, voucher);
+  }
+
+  /** Returns true if an announcement ends with exactly the vouchers that the ring demands. */
+  public static boolean isVouchedFor(
+      Ring ring, String key, String device, Octets statement, Octets announcement) {
+    List<String> others = vouching(ring, key, device);
+    int at = withoutVouchers(ring, key, device, announcement).length();
+    if (announcement.length() != at + others.size() * SIGNATURE_BYTES) {
+      return false;
+    }
+    for (String other : others) {
+      Octets recorded = KeyEpochs.continuityKey(ring, other, device).orElseThrow();
+      if (!verifies(recorded, statement, slice(announcement, at, at + SIGNATURE_BYTES))) {
+        return false;
+      }
+      at += SIGNATURE_BYTES;
+    }
+    return true;
+  }
+
+  /**
+   * Returns true if the commit of a key's current epoch recorded only continuity keys that an
+   * acknowledgement of that epoch lists.
+   */
+  public static boolean areListedIn(Ring ring, Ring.KeySet key, Octets acknowledgement) {
+    List<String> absent = KeyEpochs.absent(ring, key.name());
+    return key.record().devices().stream()
+        .filter(device -> !absent.contains(device.name()))
+        .allMatch(
+            device ->
+                KeyEpochs.continuityKey(ring, key.name(), device.name()).stream()
+                    .allMatch(recorded -> lists(acknowledgement, device.index(), recorded)));
+  }
+
+  private static boolean lists(Octets acknowledgement, int index, Octets key) {
+    int at = KEY_BYTES + (index - 1) * HASH_BYTES;
+    return acknowledgement.length() >= at + HASH_BYTES
+        && slice(acknowledgement, at, at + HASH_BYTES).equals(hash(key));
   }
 
   /** Returns the list of a run's announced keys, given in the order of the new holders. */
@@ -105,12 +185,10 @@ public final class ContinuityKeys {
   /** Verifies a new holder's acknowledgement, in the form that the ring demands. */
   static boolean isAcknowledged(
       Ring ring, ReshareOrder order, String device, Octets statement, Octets acknowledgement) {
-    int own = KEY_BYTES + (order.indexOf(device).orElseThrow() - 1) * HASH_BYTES;
+    int index = order.indexOf(device).orElseThrow();
     int named = KEY_BYTES + order.devices().size() * HASH_BYTES;
     return isNamed(ring, order.name(), device, statement, acknowledgement, named)
-        && (!areUsed(ring)
-            || slice(acknowledgement, own, own + HASH_BYTES)
-                .equals(hash(slice(acknowledgement, 0, KEY_BYTES))));
+        && (!areUsed(ring) || lists(acknowledgement, index, slice(acknowledgement, 0, KEY_BYTES)));
   }
 
   /**

@@ -29,6 +29,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -78,7 +79,7 @@ public final class Run {
   }
 
   /**
-   * Verifies a header.
+   * Verifies a header, except for its vouchers: see {@link #unvouched}.
    *
    * @throws CheckFailed {@code reshare:header}
    */
@@ -154,6 +155,21 @@ public final class Run {
 
   public RunHeader header() {
     return header;
+  }
+
+  /** Returns the header for targets, which lacks the vouchers. Its hash is the same. */
+  public RunHeader targetsHeader() {
+    List<SignedKey> keys =
+        header.keys().stream().map(key -> key.withoutVouchers(ring, order)).toList();
+    return new RunHeader(header.order(), header.epoch(), header.sources(), header.row(), keys);
+  }
+
+  /** Returns a target whose key lacks its vouchers. A source must not deal if there is one. */
+  public Optional<String> unvouched() {
+    return header.keys().stream()
+        .filter(key -> !key.isVouchedFor(ring, order, header.epoch()))
+        .map(SignedKey::device)
+        .findFirst();
   }
 
   public ResharePlan plan() {
@@ -305,7 +321,7 @@ public final class Run {
 
   /** Returns the message that gives one target its part of a verified dealing. */
   public Deliver deliver(Dealt dealt, String target) {
-    return new Deliver(header, dealt.dealing(), dealt.ciphertexts().get(position(target)));
+    return new Deliver(targetsHeader(), dealt.dealing(), dealt.ciphertexts().get(position(target)));
   }
 
   /** Returns the bytes that a target signs to accuse a source. */

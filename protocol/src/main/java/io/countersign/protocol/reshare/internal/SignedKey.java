@@ -25,12 +25,45 @@ public record SignedKey(String device, Octets key, Octets signature) {
     return new SignedKey(device, key, identity.apply(signed(order, epoch, device, key)));
   }
 
-  /** Returns true if the device is a target of the order, and signed this key for this run. */
+  /** Returns the bytes that a voucher signs. See {@link ContinuityKeys#vouching}. */
+  public Octets vouched(ReshareOrder order, int epoch) {
+    return new Enc()
+        .text("countersign/reshare-voucher")
+        .octets(signed(order, epoch, device, key))
+        .octets(nextContinuityKey().orElse(Octets.EMPTY))
+        .toOctets();
+  }
+
+  /** Adds a signature of {@link #vouched}. */
+  public SignedKey with(Octets voucher) {
+    return new SignedKey(device, key, ContinuityKeys.withVoucher(signature, voucher));
+  }
+
+  /** Returns this key as targets get it, in the form that release 0.3.0 reads too. */
+  public SignedKey withoutVouchers(Ring ring, ReshareOrder order) {
+    return new SignedKey(
+        device, key, ContinuityKeys.withoutVouchers(ring, order.name(), device, signature));
+  }
+
+  /** Returns true if it has the vouchers that this very record demands. */
+  public boolean isVouchedFor(Ring ring, ReshareOrder order, int epoch) {
+    return ContinuityKeys.isVouchedFor(
+        ring, order.name(), device, vouched(order, epoch), signature);
+  }
+
+  /**
+   * Returns true if the device is a target of the order, and signed this key for this run. It
+   * ignores vouchers.
+   */
   public boolean isValid(Ring ring, ReshareOrder order, int epoch) {
     return order.indexOf(device).isPresent()
         && isPoint()
         && ContinuityKeys.isAnnounced(
-            ring, order.name(), device, signed(order, epoch, device, key), signature);
+            ring,
+            order.name(),
+            device,
+            signed(order, epoch, device, key),
+            withoutVouchers(ring, order).signature);
   }
 
   private boolean isPoint() {

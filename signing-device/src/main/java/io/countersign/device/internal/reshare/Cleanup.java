@@ -56,6 +56,9 @@ record Cleanup(ReshareStorage storage, Ring ring, Instant now) {
         destroy(journal.key(), candidate.epoch(), id, "abandoned");
       }
     }
+    if (journal.isForged(ring)) {
+      return; // It is the only evidence.
+    }
     if (!open) {
       storage.delete(journal.order());
     } else if (!kept.equals(journal.candidates())) {

@@ -57,7 +57,7 @@ final class Inbox implements AutoCloseable {
   /** Returns true if the run encrypts to this key, and no other header has been accepted. */
   boolean serves(Run run) {
     return run.header().epoch() == epoch
-        && run.header().keys().contains(offer)
+        && run.targetsHeader().keys().contains(offer)
         && (bound.length() == 0 || bound.equals(run.hash()));
   }
 

@@ -1,6 +1,8 @@
 package io.countersign.device.internal.reshare;
 
 import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.reshare.internal.ReshareMessage.Acknowledged;
@@ -58,6 +60,21 @@ public record OrderJournal(
   /** Returns true if the share was stored in full. Until then a candidate has no signature. */
   static boolean isComplete(Acknowledged candidate) {
     return candidate.signature().length() > 0;
+  }
+
+  /**
+   * Returns true if a candidate is the key's current sharing, but its commit recorded other
+   * continuity keys than the run announced. A device's first acknowledgement for a key has only its
+   * identity signature, so old copies of enough devices can forge a commit's acknowledgements.
+   */
+  boolean isForged(Ring ring) {
+    return ring.key(key).stream()
+        .anyMatch(
+            current ->
+                candidates.stream()
+                    .filter(OrderJournal::isComplete)
+                    .filter(one -> current.record().families().containsValue(one.keyId().hex()))
+                    .anyMatch(one -> !ContinuityKeys.areListedIn(ring, current, one.signature())));
   }
 
   /** Refuses a run that a later one has replaced. */

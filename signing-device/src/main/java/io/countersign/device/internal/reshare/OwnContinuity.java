@@ -68,6 +68,46 @@ final class OwnContinuity {
                 statement -> ContinuityKeys.naming(statement, spki, Octets.EMPTY, signer)));
   }
 
+  /** Adds the vouchers that the current record demands. They change with other keys' commits. */
+  SignedKey vouch(Ring ring, ReshareOrder order, int epoch, SignedKey offer) throws IOException {
+    byte[] statement = offer.vouched(order, epoch).toByteArray();
+    SignedKey vouched = offer;
+    for (String other : ContinuityKeys.vouching(ring, order.name(), self)) {
+      Octets recorded = KeyEpochs.continuityKey(ring, other, self).orElseThrow();
+      try (IdentitySigner signer = load(recorded, other)) {
+        vouched = vouched.with(Octets.of(signer.sign(statement)));
+      }
+    }
+    return vouched;
+  }
+
+  /**
+   * Refuses to deal to a target that may be an old copy of a device.
+   *
+   * @throws RefusalException {@code reshare:continuity} or {@code reshare:forged}
+   */
+  void requireGenuineTargets(Ring ring, Run run) throws IOException {
+    Optional<String> unvouched = run.unvouched();
+    if (unvouched.isPresent()) {
+      // Not the sender's fault: the commit of another key may have overtaken the header.
+      throw new RefusalException(
+          Refusal.Code.ATTEMPT_USED,
+          "reshare:continuity",
+          "the header lacks the signatures of %s's current continuity keys: start a later run, from a coordinator of this release"
+              .formatted(unvouched.get()));
+    }
+    String key = run.order().name();
+    if (storage.journals().stream().anyMatch(one -> one.key().equals(key) && one.isForged(ring))
+        && run.order().devices().stream()
+            .anyMatch(device -> KeyEpochs.continuityKey(ring, key, device.name()).isPresent())) {
+      throw new RefusalException(
+          Refusal.Code.BAD_CONTRIBUTION,
+          "reshare:forged",
+          "the last commit of key %s names other continuity keys than %s acknowledged, so someone has the identity keys of its devices: replace the coordinator, and move the key to new devices"
+              .formatted(key, self));
+    }
+  }
+
   /** Erases the key that was announced for an order. */
   void forget(Octets order) {
     Optional.ofNullable(announced.remove(order)).ifPresent(P256KeyPair::close);
@@ -84,14 +124,14 @@ final class OwnContinuity {
     if (recorded.isEmpty()) {
       return work.apply(identity);
     }
-    byte[] pem = storage.continuityKey(name(recorded.get())).orElseThrow(() -> missing(key));
-    try (IdentitySigner signer = load(pem, key)) {
+    try (IdentitySigner signer = load(recorded.get(), key)) {
       return work.apply(
           ContinuityKeys.both(identity, bytes -> Octets.of(signer.sign(bytes.toByteArray()))));
     }
   }
 
-  private IdentitySigner load(byte[] pem, String key) {
+  private IdentitySigner load(Octets recorded, String key) throws IOException {
+    byte[] pem = storage.continuityKey(name(recorded)).orElseThrow(() -> missing(key));
     try {
       return IdentitySigner.fromPem(pem);
     } catch (IllegalArgumentException damaged) {

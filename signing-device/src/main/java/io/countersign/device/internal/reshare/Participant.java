@@ -152,7 +152,7 @@ public final class Participant implements AutoCloseable {
       return join(invite.epoch(), ring, order, journal);
     }
     if (message instanceof Deal deal) {
-      return deal(Run.of(ring, order, deal.header()), journal);
+      return deal(ring, Run.of(ring, order, deal.header()), journal);
     }
     if (message instanceof Deliver deliver) {
       Run run = Run.of(ring, order, deliver.header());
@@ -205,7 +205,9 @@ public final class Participant implements AutoCloseable {
     journal.requireCurrent(epoch);
     var source = storage.source(ring, order);
     List<SignedKey> keys =
-        order.indexOf(self).isPresent() ? List.of(offer(epoch, ring, order, journal)) : List.of();
+        order.indexOf(self).isPresent()
+            ? List.of(continuity.vouch(ring, order, epoch, offer(epoch, ring, order, journal)))
+            : List.of();
     return new ReshareMessage.Joined(order.id(), epoch, source, keys);
   }
 
@@ -232,7 +234,7 @@ public final class Participant implements AutoCloseable {
     return offer;
   }
 
-  private Dealt deal(Run run, OrderJournal journal) throws IOException {
+  private Dealt deal(Ring ring, Run run, OrderJournal journal) throws IOException {
     if (!run.header().sources().contains(self)) {
       throw new RefusalException(
           Code.BAD_REQUEST, "reshare:header", self + " is not among the run's sources");
@@ -241,11 +243,20 @@ public final class Participant implements AutoCloseable {
     if (known.isPresent()) {
       return known.get();
     }
+    continuity.requireGenuineTargets(ring, run);
+    if (run.header().targets().contains(self) && !isOffered(run)) {
+      throw OrderJournal.over(self + " no longer has, or never offered, its key in this header");
+    }
     // Until the journal has it, a dealing has not left this method and may be made again.
     Dealt dealt = storage.withOldShare(run.order(), share -> run.deal(share, engine, identity));
     storage.log(ReshareEntries.dealt(run));
     storage.write(journal.with(dealt));
     return dealt;
+  }
+
+  private boolean isOffered(Run run) {
+    Inbox inbox = inboxes.get(run.order().id());
+    return inbox != null && inbox.serves(run);
   }
 
   private Inbox inbox(Run run, OrderJournal journal) {
