@@ -45,6 +45,12 @@ final class AnswerBook implements AutoCloseable {
 
   private final Map<Octets, Answers> requests = new HashMap<>();
 
+  private final CardsInForce inForce;
+
+  AnswerBook(CardsInForce inForce) {
+    this.inForce = inForce;
+  }
+
   private static final class Offered {
     final LockFile lock;
     final UnlockOffer offer;
@@ -133,6 +139,9 @@ final class AnswerBook implements AutoCloseable {
       return Optional.of(
           "is void, because the device has restarted, disarmed or changed its offer");
     }
+    if (isVoid(offered, answer.agent())) {
+      return Optional.of("is from a card that was revoked or replaced");
+    }
     if (answers(request.id(), offered).containsKey(answer.agent())) {
       return Optional.empty();
     }
@@ -155,6 +164,15 @@ final class AnswerBook implements AutoCloseable {
   Count count(Octets request) {
     Offered best = best(request);
     return new Count(best.offer, List.copyOf(answers(request, best).keySet()));
+  }
+
+  /** Returns the approvers whose answers a count still lacks. */
+  List<String> missing(Count count) {
+    return count.offer().keepers().cards().stream()
+        .filter(inForce::contains)
+        .map(card -> card.name())
+        .filter(name -> !count.agents().contains(name))
+        .toList();
   }
 
   /** Returns a request that has enough answers, if there is one. */
@@ -239,9 +257,18 @@ final class AnswerBook implements AutoCloseable {
     return best;
   }
 
+  /** Returns the answers that count. A card may have been revoked since it answered. */
   private Map<String, UnlockAnswer> answers(Octets request, Offered offered) {
     Answers answers = requests.get(request);
-    return answers == null ? Map.of() : answers.byOffer.getOrDefault(offered, Map.of());
+    Map<String, UnlockAnswer> given =
+        new TreeMap<>(answers == null ? Map.of() : answers.byOffer.getOrDefault(offered, Map.of()));
+    given.keySet().removeIf(agent -> isVoid(offered, agent));
+    return given;
+  }
+
+  private boolean isVoid(Offered offered, String agent) {
+    return offered.offer.keepers().cards().stream()
+        .anyMatch(card -> card.name().equals(agent) && !inForce.contains(card));
   }
 
   private boolean isUnused(Offered offered) {

@@ -56,13 +56,13 @@ final class ShareLock implements AutoCloseable {
   private final String key;
   private final LockSetup setup;
   private final LockFolder folder;
-  private final AnswerBook book = new AnswerBook();
+  private final AnswerBook book;
   private final Map<Octets, Admitted> admitted = new HashMap<>();
   private final List<OrderHold> holds = new ArrayList<>();
   private final ReceivedShares received = new ReceivedShares();
 
-  /** The requests that have opened it, with their expiry. */
-  private final Map<Octets, Instant> opened = new HashMap<>();
+  /** The requests that have opened it, until they expire. */
+  private final Map<Octets, Opened> opened = new HashMap<>();
 
   private LockFile file;
   private @Nullable UnlockGroup nextGroup;
@@ -82,10 +82,14 @@ final class ShareLock implements AutoCloseable {
    */
   private record Admitted(SignedRequest approved, boolean automatic, Optional<OrderHold> hold) {}
 
+  /** The answers with which a request last opened the lock, as they were logged. */
+  private record Opened(AnswerBook.Count count, Instant expires) {}
+
   ShareLock(String key, LockSetup setup, LockFolder folder, LockFile file) {
     this.key = key;
     this.setup = setup;
     this.folder = folder;
+    this.book = new AnswerBook(new CardsInForce(setup.ring()));
     this.file = file;
     offer();
   }
@@ -264,14 +268,14 @@ final class ShareLock implements AutoCloseable {
   synchronized void settle() {
     Instant now = setup.now();
     book.expire(now, setup.ring().sequence());
-    opened.values().removeIf(now::isAfter);
+    opened.values().removeIf(one -> now.isAfter(one.expires()));
     admitted
         .values()
         .removeIf(one -> one.automatic() ? !signsAutomatic() : !book.holds(one.approved().id()));
     try {
       if (!removed && (nextGroup != null || isFor(Storage.FILE))) {
-        if (kept == null) {
-          book.anyComplete().ifPresent(request -> kept = book.open(request));
+        if (kept == null && (isFor(Storage.FILE) || book.makeRoom())) {
+          book.anyComplete().ifPresent(this::openToFollow);
         }
         if (kept != null) {
           renew(kept);
@@ -283,15 +287,24 @@ final class ShareLock implements AutoCloseable {
     }
   }
 
+  private void openToFollow(Octets request) {
+    logOpening(request, book.count(request));
+    keep(book.open(request));
+  }
+
+  private void logOpening(Octets request, AnswerBook.Count count) {
+    Map<String, Object> body =
+        Map.of("key", key, "counter", count.offer().counter(), "agents", count.agents());
+    setup.audit().accept(LogEntry.of("node-share-unlocked", request.hex(), body));
+  }
+
   private void open(SignedRequest request, Optional<OrderHold> hold) {
     requireUsable();
     AnswerBook.Count count = requireAnswers(request.id());
     Instant expires = Instant.ofEpochSecond(request.request().notAfter());
-    boolean first = !opened.containsKey(request.id());
-    if (first) {
-      Map<String, Object> body =
-          Map.of("key", key, "counter", count.offer().counter(), "agents", count.agents());
-      setup.audit().accept(LogEntry.of("node-share-unlocked", request.id().hex(), body));
+    Opened earlier = opened.get(request.id());
+    if (earlier == null || !earlier.count().equals(count)) {
+      logOpening(request.id(), count);
     }
     AgreementKey lockKey = book.open(request.id());
     keep(lockKey);
@@ -299,8 +312,8 @@ final class ShareLock implements AutoCloseable {
     if (!removed && (isCurrent(count) || nextGroup != null || isFor(Storage.FILE))) {
       renew(lockKey);
     }
-    if (first) {
-      opened.put(request.id(), expires);
+    opened.put(request.id(), new Opened(count, expires));
+    if (earlier == null) {
       hold.ifPresent(one -> holds.add(one.start(setup.now())));
     }
   }
@@ -425,8 +438,7 @@ final class ShareLock implements AutoCloseable {
   }
 
   private RefusalException lacking(AnswerBook.Count count) {
-    List<String> others = new ArrayList<>(count.offer().keepers().names());
-    others.removeAll(count.agents());
+    List<String> others = book.missing(count);
     int have = count.agents().size();
     String detail =
         "%s has %d of %d answers to unlock key %s; approve (again, after a restart): %s"

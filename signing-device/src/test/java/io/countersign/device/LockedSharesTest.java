@@ -291,6 +291,48 @@ class LockedSharesTest {
     device.now = device.now.plus(AnswerBook.GRACE.multipliedBy(2));
     device.settle();
     assertThat(device.give(request).counted()).isEmpty();
+    assertThat(device.audit)
+        .extracting(LogEntry::kind)
+        .containsExactly("node-share-unlocked", "node-share-locked");
+  }
+
+  @Test
+  void aRevokedCardsAnswerOpensNothingWheneverItWasGiven() throws IOException {
+    LockedDevice device = new LockedDevice(folder, MAIN, REQUEST);
+    TestAttempt attempt = TestAttempt.parallel(1, 1, 2, 3);
+    SignedRequest request = attempt.request();
+    UnlockAnswer cy = device.answer(request, "cy");
+    device.give(request, device.answer(request, "ada"), cy);
+
+    device.take(
+        device.people.add(RingChange.of(device.ring).revoke("cy"), "dee", LockedDevice.DEVICES));
+
+    assertThat(new LockFolder(folder).read(MAIN).counter()).isEqualTo(1);
+    assertThat(refusal(device, attempt).detail()).contains("1 of 2").endsWith(": bo");
+    Unlocking again = device.give(request, cy);
+    assertThat(again.counted()).containsExactly("ada");
+    assertThat(again.problem()).contains("cy is from a card that was revoked or replaced");
+    device.answered(request, "bo");
+    assertSigns(device, attempt);
+  }
+
+  @Test
+  void aRequestThatOpensItAgainWithOtherCardsIsLoggedAgain() throws IOException {
+    LockedDevice device = new LockedDevice(folder, MAIN, REQUEST);
+    TestAttempt attempt = TestAttempt.parallel(1, 1, 2, 3);
+    device.answered(attempt.request(), "ada", "bo");
+    assertSigns(device, attempt);
+    device.ask(new DeviceProtocol.Relock(attempt.request().id()), Unlocking.class);
+
+    device.answered(attempt.request(), "bo", "cy");
+    assertSigns(
+        device,
+        new TestAttempt(
+            attempt.request(), Bench.plan(attempt.request(), SigningMode.PARALLEL, 2, 1, 2, 3)));
+
+    assertThat(device.audit)
+        .extracting(LogEntry::kind)
+        .containsExactly("node-share-unlocked", "node-share-unlocked");
   }
 
   @Test
