@@ -40,7 +40,12 @@ final class NonceBook implements AutoCloseable {
   /** The time for the other signers to receive a large CRL. */
   private static final Duration PER_MEBIBYTE = Duration.ofSeconds(4);
 
-  private static final int MAX_OPEN = 1024;
+  /**
+   * A coordinator's 64 attempts, and twice as many abandoned ones. A restored memory snapshot
+   * answers twice for each, and from 253 pairs on a forgery would need no search at all.
+   */
+  static final int MAX_OPEN = 192;
+
   private static final long MAX_MESSAGE_BYTES = 24L << 20;
   private static final int MAX_ANSWERS = 1024;
   private static final int RETRY_MILLIS = 200;

@@ -77,6 +77,19 @@ class NonceBookTest {
     refuses(Map.of(1, own, 2, commitment(1)));
   }
 
+  @Test
+  void isBusyWhileTooManyPairsAreOpen() {
+    for (int i = 1; i < NonceBook.MAX_OPEN; i++) {
+      book.commit(Octets.of(new byte[i]), HEADER, REQUEST);
+    }
+    assertThatThrownBy(() -> book.commit(Octets.EMPTY, HEADER, REQUEST))
+        .hasMessageContaining("too many Ed25519 attempts");
+
+    sign(Map.of(1, own, 2, commitment(1)));
+
+    assertThat(book.commit(Octets.EMPTY, HEADER, REQUEST)).isNotEqualTo(own);
+  }
+
   private NonceBook started() {
     return new NonceBook(Engines.best(), new SecureRandom(), identity, () -> now);
   }
