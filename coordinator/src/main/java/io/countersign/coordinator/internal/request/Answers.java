@@ -6,15 +6,20 @@ import io.countersign.coordinator.internal.event.StoredAnswers;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.LockState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Relays a request's sealed unlock answers from cards to devices. An answer is journalled before it
@@ -206,10 +211,19 @@ final class Answers {
         view.devices().stream()
             .filter(device -> view.unlocking().access(device).way() != ShareAccess.Way.OPEN)
             .toList();
-    if (locked.isEmpty()) {
+    Set<String> opened = Set.copyOf(step.stored().history().answers().opened());
+    boolean moot = isForEndedOrder(step);
+    boolean stuck = !locked.isEmpty() && !view.planner().isPossibleAtAny(locked);
+    if (locked.isEmpty()
+        || (moot && !opened.isEmpty())
+        || (stuck && hasOpenedEnough(step, opened))) {
       step.emit(new RequestEvent.Unlocked(step.seconds()));
       step.emit(new RequestEvent.Expired(step.seconds()));
-    } else if (!view.planner().isPossibleAtAny(locked)) {
+    } else if (moot) {
+      step.emit(
+          new RequestEvent.Failed(
+              "it is no longer needed, because its resharing has ended", step.seconds()));
+    } else if (stuck) {
       // A lock that has lost its cards must not keep the others shut.
       String people = view.planner().people(List.of(), List.of()).text();
       step.emit(
@@ -219,6 +233,32 @@ final class Answers {
       Quorums.store(step);
       ApprovalCollector.ask(step);
     }
+  }
+
+  /** Returns true if the request has opened shares, and the key's open ones now suffice. */
+  private static boolean hasOpenedEnough(TransitionBuilder step, Set<String> opened) {
+    KeyRecord key = step.resolved().key().record();
+    Predicate<String> armed =
+        device ->
+            step.health()
+                .locks()
+                .of(device, key.name())
+                .filter(lock -> lock.state().equals(LockState.ARMED))
+                .isPresent();
+    return !opened.isEmpty()
+        && key.devices().stream()
+                .map(KeyRecord.Device::name)
+                .filter(armed.or(opened::contains))
+                .count()
+            >= key.threshold();
+  }
+
+  private static boolean isForEndedOrder(TransitionBuilder step) {
+    ResolvedRequest resolved = step.resolved();
+    String order = UnlockDocument.read(resolved.request(), resolved.content().orElse(null)).order();
+    return !order.isEmpty()
+        && ReshareOrder.pending(step.ring(), step.wallClock()).stream()
+            .noneMatch(pending -> pending.id().hex().equals(order));
   }
 
   /** Tells the devices that hold answers for a request that has just ended to drop them. */

@@ -98,7 +98,7 @@ import java.util.Optional;
  *  58    use         its mandate changed                as 5 or 52    Failed if the mandate has ended
  *  59    any open    a card answered an unlock offer    same          AnswerGiven; Unlock to the device
  *  60    any open    the device judged the answers      as 5 or 52    AnswersChecked; machines are asked again
- *  61    unlock      all its devices are open           completed     Unlocked, Expired
+ *  61    unlock      all are open that can or need be   completed     Unlocked, Expired
  *  62    any idle    a local change must wait for its   waiting       nothing; see RecordOrder
  *                    turn
  * </pre>

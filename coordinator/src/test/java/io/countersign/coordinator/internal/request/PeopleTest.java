@@ -17,9 +17,13 @@ import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.LocalChange;
+import io.countersign.protocol.evidence.internal.ReshareOrder;
 import io.countersign.protocol.internal.unlock.AddressedAnswer;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestPurposes;
+import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -348,6 +352,73 @@ class PeopleTest {
     play();
 
     assertThat(bench.view().state()).isEqualTo("signed");
+  }
+
+  @Test
+  void anUnlockThatOpenedEnoughSharesIsCompletedWhenTheRestCannotOpen() {
+    startUnlock(Custody.Storage.ARMING, false);
+    open("device-1");
+    open("device-2");
+    assertThat(bench.view().over()).isFalse();
+
+    change(RingChange.of(ring).revoke("ada"));
+
+    assertThat(bench.view().state()).isEqualTo("completed");
+  }
+
+  @Test
+  void anUnlockEndsWithItsResharing() {
+    startUnlock(Custody.Storage.REQUEST, true);
+    open("device-1");
+    open("device-2");
+    assertThat(bench.view().over()).isFalse();
+
+    new TestResharing(made).commit(ring, TestRing.MAIN);
+    bench.tick(Duration.ZERO);
+
+    assertThat(bench.view().state()).isEqualTo("completed");
+  }
+
+  @Test
+  void anUnusedUnlockSaysThatItIsNoLongerNeeded() {
+    startUnlock(Custody.Storage.REQUEST, true);
+
+    change(RingChange.of(ring).cancelReshare(TestRing.MAIN));
+
+    assertThat(bench.view().reason()).contains("no longer needed");
+  }
+
+  /** Ada and bo approve. Only they serve device-3. */
+  private void startUnlock(String mode, boolean refresh) {
+    people.take(ring, people.add(people.handOver(ring, "ada", "bo"), "cy", ALL.subList(0, 2)));
+    people.take(
+        ring, RingChange.of(ring).custody(custody -> custody.withUnlock(TestRing.MAIN, mode)));
+    String order = "";
+    if (refresh) {
+      people.take(ring, RingChange.of(ring).refresh(TestRing.MAIN));
+      order = ReshareOrder.pending(ring, bench.now).get(0).id().hex();
+    }
+    report(LockState.LOCKED, "01");
+    Octets content = UnlockDocument.of(ring, TestRing.MAIN, ALL, order).encode();
+    bench.feed(
+        new RequestInput.Submitted(
+            TestPurposes.request(
+                made,
+                TestRing.MAIN,
+                UnlockDocument.PURPOSE,
+                "unlock",
+                content.toByteArray(),
+                bench.now),
+            Optional.of(content)));
+    approveAndAnswer("ada");
+    approveAndAnswer("bo");
+  }
+
+  private void open(String device) {
+    bench.answer(
+        device,
+        new DeviceProtocol.Unlocking(
+            bench.stored.resolved().id(), 2, List.of("ada", "bo"), List.of(), "", true, ""));
   }
 
   private void startLocked(String mode) {

@@ -72,18 +72,14 @@ public final class UnlockRequests {
     String order = order(ring, name, locks);
     String title =
         "unlock-" + name + (order.isEmpty() ? "" : "-for-order-" + order.substring(0, 8));
-    Optional<RequestView> open =
-        session.api().requests().stream()
-            .filter(
-                view ->
-                    !view.over()
-                        && view.key().equals(name)
-                        && view.name().equals(title)
-                        && view.devices().down().isEmpty())
-            .findFirst();
     List<String> devices =
         OpenShares.toUnlock(
             locks, order.isEmpty() ? List.of() : session.api().custody().orders(), name);
+    Optional<RequestView> open =
+        session.api().requests().stream()
+            .filter(view -> !view.over() && view.key().equals(name) && view.name().equals(title))
+            .filter(view -> serves(view.devices(), devices))
+            .findFirst();
     if (open.isPresent() || devices.isEmpty()) {
       return open;
     }
@@ -109,6 +105,14 @@ public final class UnlockRequests {
             UnlockDocument.PURPOSE);
     return Optional.of(
         session.api().submit(session.requests().create(spec.withNote(note)).jws().text(), content));
+  }
+
+  /**
+   * Returns false if a request waits for a device that a new one would leave out. A device that
+   * runs without a share counts as down, and yet would be named again.
+   */
+  static boolean serves(RequestView.Devices open, List<String> wanted) {
+    return wanted.containsAll(open.down());
   }
 
   /** Returns the id of the resharing that a key opens for. The admin key commits every order. */
