@@ -46,7 +46,7 @@ says 0 '^countersign_finding{cause="backup-due",state="needs-step",subject="back
 cure backup-due -o renewed
 eventually cs doctor
 # A timer may repeat that command: it needs a record only for a copy that is stale.
-says 0 'nothing was changed' cs backup amber -o renewed
+says 0 'nothing needed changing' cs backup amber -o renewed
 has said 'amber is in'
 
 # A custodian who is a person of the ring gets a new card.

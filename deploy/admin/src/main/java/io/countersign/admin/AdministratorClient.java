@@ -162,10 +162,20 @@ public final class AdministratorClient {
 
   /**
    * Revokes an approver or a party permanently. It is done once so many devices have confirmed it
-   * that no key could sign under an earlier record.
+   * that no key could sign under an earlier record. It is refused if it would lose a key for good.
    */
   public Result revoke(String name, Duration wait) throws IOException, InterruptedException {
-    return change(wait, updater -> MemberRights.revoke(updater, name));
+    return revoke(name, List.of(), wait);
+  }
+
+  /**
+   * Like {@link #revoke(String, Duration)}, even if that loses keys for good.
+   *
+   * @param losing the keys that may be lost
+   */
+  public Result revoke(String name, List<String> losing, Duration wait)
+      throws IOException, InterruptedException {
+    return change(wait, updater -> MemberRights.revoke(updater.losing(losing), name));
   }
 
   /**

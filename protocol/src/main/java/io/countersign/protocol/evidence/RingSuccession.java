@@ -197,13 +197,13 @@ final class RingSuccession {
     require(
         left >= need,
         () ->
-            "it leaves %d devices with their quorum for the key swa, which needs %d%s"
+            "it leaves %d devices with their quorum for the key swa, which needs %d, so this admin key could never change the ring again%s"
                 .formatted(
                     left,
                     need,
                     hasExpiredCards(next)
                         ? "; cards have expired: run 'countersign ring renew --all' first"
-                        : ""));
+                        : ": add approvers or devices first"));
   }
 
   private static boolean hasExpiredCards(RingView ring) {

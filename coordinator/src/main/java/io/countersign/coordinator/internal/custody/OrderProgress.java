@@ -112,7 +112,7 @@ final class OrderProgress {
   private void settle(Turn turn, Invitation inviting) {
     if (inviting.highest() > 0 && (concessions < CONCESSIONS || inviting.isBlocked(turn))) {
       concessions++;
-      fail(turn, "a device has used epoch number " + epoch + " already");
+      fail(turn, "an earlier run was interrupted, as by a restart, so the resharing starts again");
       epoch = Math.min(inviting.highest(), epoch + LARGEST_SKIP);
       return;
     }

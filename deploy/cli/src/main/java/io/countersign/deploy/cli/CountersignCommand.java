@@ -15,8 +15,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "countersign",
     description = {
-      "Sign with an RSA key that is split among n devices. Any t of them can sign, each"
-          + " only with its approvers' consent.",
+      "Sign with an RSA or Ed25519 key that is split among n devices. Any t of them can sign, each only with its approvers' consent.",
       "To try it, run: countersign demo FILE"
     },
     mixinStandardHelpOptions = true)

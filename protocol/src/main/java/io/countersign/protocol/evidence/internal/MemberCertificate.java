@@ -59,7 +59,7 @@ public record MemberCertificate(String member, Octets toBeSigned) {
     Optional<Ring.Agent> agent = ring.agent(member);
     require(
         agent.isPresent(),
-        "there is no party or approver '" + Name.printable(member) + "' in ring " + ring.name());
+        "there is no member '" + Name.printable(member) + "' in ring " + ring.name());
     Ring.Agent found = agent.orElseThrow();
     require(!ring.revokes(found), member + " is revoked and gets no certificate");
     return derive(

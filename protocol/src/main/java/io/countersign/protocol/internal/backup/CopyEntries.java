@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.HotStandbys;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.thresholdrsa.Enc;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
@@ -78,10 +79,12 @@ public final class CopyEntries {
     return new Custody.Lock(
         key,
         keepers.need(),
-        keepers.cards().stream()
-            .map(
-                card -> card.name() + ":" + card.agreement().sha256().hex().substring(0, ID_DIGITS))
-            .toList());
+        keepers.cards().stream().map(card -> card(card.name(), card.agreement())).toList());
+  }
+
+  /** Returns a card as a {@link Custody.Lock} names it. */
+  public static String card(String name, Octets agreement) {
+    return name + ":" + agreement.sha256().hex().substring(0, ID_DIGITS);
   }
 
   /** The id also covers the party's identity and TLS keys, so it shows when those were replaced. */

@@ -186,7 +186,7 @@ record BackupFile(
         ring.history(header.party()).stream()
             .filter(party -> party.serial().equals(signedHeader.keyId()))
             .findFirst()
-            .orElseThrow(() -> damaged(path, "no party of the ring signed it"));
+            .orElseThrow(() -> damaged(path, "no member of the ring signed it"));
     if (!formerKeys && !signer.serial().equals(ring.party(header.party()).orElseThrow().serial())) {
       throw new AdminException(
           Reason.REFUSED,

@@ -100,7 +100,7 @@ public final class Copies {
           file,
           "cannot be restored, because "
               + view.reason()
-              + ": add a new party under another name"
+              + ": add a new member under another name"
               + StoreRescue.advice(ring, copy.party()));
     }
     if (view.state().equals(CopyState.STALE)) {

@@ -76,7 +76,7 @@ final class Parties {
                 () ->
                     new AdminException(
                         Reason.LOCAL,
-                        "ring %s has no party '%s'; it has %s"
+                        "ring %s has no member '%s'; it has %s"
                             .formatted(
                                 ring.name(),
                                 Name.printable(name),

@@ -85,7 +85,7 @@ public record Restore(
     KnownRing known = KnownRing.of(home, ring, trust, files, formerKeys, listener);
     if (names(files).stream().distinct().count() < files.size()) {
       throw new AdminException(
-          Reason.LOCAL, "two of the backups are of the same party: name only its newest");
+          Reason.LOCAL, "two of the backups are of the same member: name only its newest");
     }
     Path workspace = Restorer.workspace(RingHome.requireOwn(home), ring);
     try (ProcessLock held =
@@ -156,7 +156,7 @@ public record Restore(
                     + ", whose fingerprint is "
                     + file.fingerprint()
                     + "."));
-    lines.add("What the party did after that is lost from its log. No other copy of it may run.");
+    lines.add("What the member did after that is lost from its log. No other copy of it may run.");
     return restorer.restore(
         files,
         keys,
@@ -186,7 +186,7 @@ public record Restore(
                           why -> listener.progress("Warning: " + why + ". Ask why it is needed.")),
               () ->
                   listener.progress(
-                      "This machine has no records of that ring, so it cannot tell whether the copy is stale or its party revoked."));
+                      "This machine has no records of that ring, so it cannot tell whether the copy is stale or its member revoked."));
     }
     return request;
   }

@@ -25,7 +25,7 @@ final class RestoredSettings {
   void require(NodeKeys.Sources sources, String party) {
     if (!sources.party().equals(party)
         || !sources.recordFile().equals(directory.resolve(PartyContent.RECORD))) {
-      throw forged("another party or record");
+      throw forged("another member or record");
     }
     requireInside(sources.identity(), sources.tls().keystore(), sources.tls().passphraseFile());
   }

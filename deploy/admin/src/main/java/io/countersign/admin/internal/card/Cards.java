@@ -59,7 +59,7 @@ public final class Cards {
   public static AdminException notEnrolled(Ring ring, String name) {
     return new AdminException(
         Reason.REFUSED,
-        "ring %s has no agent '%s': have the card enrolled with 'countersign member add'"
+        "ring %s has no approver '%s': have the card enrolled with 'countersign member add'"
             .formatted(ring.name(), name));
   }
 }

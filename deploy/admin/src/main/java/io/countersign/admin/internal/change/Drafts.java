@@ -125,6 +125,18 @@ final class Drafts {
         : Optional.empty();
   }
 
+  /** Returns true if an applied record came from one of these drafts. */
+  boolean includes(Ring ring, Configuration applied) throws IOException {
+    for (Path file : files(applied.record().sequence())) {
+      Configuration draft = read(file, ring);
+      if (draft.record().agents().equals(applied.record().agents())
+          && isSameApartFromCards(draft, applied)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Removes the last draft, unless it can still become the next record. */
   void forgetFinished(Ring ring) throws IOException {
     if (finished(ring).isPresent()) {

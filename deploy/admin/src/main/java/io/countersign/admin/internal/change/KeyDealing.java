@@ -13,6 +13,7 @@ import io.countersign.protocol.ceremony.internal.PublicDataSize;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
@@ -30,6 +31,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -123,6 +125,11 @@ public final class KeyDealing {
    */
   public Outcome deal(Consumer<Path> dealt) throws IOException, InterruptedException {
     Path transcript = before.transcript().read().map(Path::of).filter(Files::exists).orElse(null);
+    if (transcript != null && isForOtherDevices(transcript)) {
+      updater.progress(
+          "the ring's devices have changed since the keys were dealt, so they are dealt again");
+      transcript = null;
+    }
     if (transcript == null) {
       Plan plan = checked(further.plan(file), updater);
       if (!plan.keys().stream().allMatch(PlanKey::hasDealer) && !Sodium.isUsable()) {
@@ -136,6 +143,17 @@ public final class KeyDealing {
     before.remember(made.further());
     before.transcript().write(transcript.toAbsolutePath().toString());
     return made;
+  }
+
+  /** Returns true if the description now stands for other devices than got the shares. */
+  private boolean isForOtherDevices(Path transcript) throws IOException {
+    Plan dealt = TranscriptFile.read(transcript, /* whole= */ true).plan();
+    return dealt.before().sequence() < updater.ring().sequence()
+        && !devices(dealt).equals(devices(further.plan(file)));
+  }
+
+  private static List<Set<String>> devices(Plan plan) {
+    return plan.keys().stream().map(key -> Set.copyOf(key.devices())).toList();
   }
 
   /** Returns the keys of a finished ceremony, for the people that the ring has now. */
@@ -173,12 +191,26 @@ public final class KeyDealing {
     List<String> added = new ArrayList<>();
     for (Outcome.FurtherKey key : made.further()) {
       if (!DealtKeys.isIn(session.ring(), key.record())) {
+        requireStaying(key.record(), session.ring());
         change.addKey(
             key.record(), key.families(), key.holders(), key.agents(), session.keys().identity());
         added.add(key.record().name());
       }
     }
     return added;
+  }
+
+  /** Refuses a key of which a share would be lost from the start. */
+  static void requireStaying(KeyRecord key, Ring ring) {
+    for (KeyRecord.Device device : key.devices()) {
+      if (ring.revokes(device.name())
+          || ring.policy().custody().leaving().contains(device.name())) {
+        throw new AdminException(
+            Reason.REFUSED,
+            "key %s was dealt to %s, which has left the ring or is leaving it: once that is done, deal the key again with 'countersign key add'"
+                .formatted(key.name(), device.name()));
+      }
+    }
   }
 
   /** Requires the record version that a key's purposes need. */

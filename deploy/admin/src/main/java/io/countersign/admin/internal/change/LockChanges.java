@@ -3,8 +3,10 @@ package io.countersign.admin.internal.change;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.coordinator.LocksView;
+import io.countersign.deploy.review.internal.KeyNames;
 import io.countersign.deploy.review.internal.LockCards;
 import io.countersign.deploy.review.internal.LockLoss;
+import io.countersign.deploy.review.internal.Loss;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.KeyRecord;
 import java.util.List;
@@ -20,23 +22,28 @@ import java.util.stream.Collectors;
 final class LockChanges {
   private LockChanges() {}
 
-  /** Returns the next step for each locked key whose cards or quorum change. */
-  static List<String> reminders(Configuration before, Configuration after, List<LockLoss> losses) {
-    return changed(before, after).stream()
-        .map(KeyRecord::name)
-        .filter(key -> losses.stream().noneMatch(loss -> loss.losesKey() && loss.key().equals(key)))
-        .map(
-            key ->
-                "key %s is locked for the earlier cards until it is next opened: once this record is active, have the unlock request approved that this command files where needed (or run 'countersign key unlock %s'), or the next loss of a card can lose the key"
-                    .formatted(key, key))
-        .toList();
+  /** Returns the next step, if the cards or quorum of a locked key change. */
+  static List<String> reminders(Configuration before, Configuration after, List<Loss> losses) {
+    List<String> keys =
+        changed(before, after).stream()
+            .map(KeyRecord::name)
+            .filter(
+                key ->
+                    losses.stream().noneMatch(loss -> loss.losesKey() && loss.keys().contains(key)))
+            .toList();
+    if (keys.isEmpty()) {
+      return List.of();
+    }
+    return List.of(
+        "The locks of %s stay with the earlier cards until they are next opened. Have any unlock request approved that this command files (or run 'countersign key unlock %s'), or the next lost card can lose a key."
+            .formatted(KeyNames.of(keys), keys.size() == 1 ? keys.get(0) : "KEY"));
   }
 
   /**
-   * Returns the shares and keys that a change loses.
+   * Returns the locked shares that a change loses, by the devices' reports.
    *
    * @param losing the keys that may be lost
-   * @throws AdminException if it loses another key, or may do so
+   * @throws AdminException if another key would keep its approvers, but perhaps not its locks
    */
   static List<LockLoss> assess(
       Configuration before, Configuration after, LocksView locks, Set<String> losing) {
@@ -45,22 +52,8 @@ final class LockChanges {
         requireOpenable(key, before, after, locks);
       }
     }
-    List<LockLoss> losses =
-        LockLoss.between(
-            before, after, (key, device, inForce) -> lock(locks, key, device, inForce));
-    List<String> unnamed =
-        losses.stream()
-            .filter(LockLoss::losesKey)
-            .map(LockLoss::key)
-            .filter(key -> !losing.contains(key))
-            .toList();
-    if (!unnamed.isEmpty()) {
-      throw new AdminException(
-          Reason.REFUSED,
-          "this would lose key %1$s for good, because too few of its locks could be opened afterwards. To keep it, first add an approver with 'countersign member add ENROLMENT --device all', and have the unlock request approved that this files; then revoke. To lose it, add --lose-key %2$s to 'member revoke'"
-              .formatted(String.join(", ", unnamed), String.join(",", unnamed)));
-    }
-    return losses;
+    return LockLoss.between(
+        before, after, (key, device, inForce) -> lock(locks, key, device, inForce));
   }
 
   /**
@@ -89,7 +82,7 @@ final class LockChanges {
     if (Math.min(openable, staffed) >= key.threshold() && remaining < key.threshold()) {
       throw new AdminException(
           Reason.REFUSED,
-          "this would lose key %s, because too few of the cards that lock its shares are known to stay in force: first start its devices, add approvers and run 'countersign key unlock %s', then remove or replace one card at a time"
+          "this would lose key %s, because too few of the cards that lock its shares are known to stay in force: first start its devices, run 'countersign key unlock %s' and have that approved, then remove or replace one card at a time"
               .formatted(key.name(), key.name()));
     }
   }

@@ -6,6 +6,8 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
 import io.countersign.deploy.review.internal.LockLoss;
+import io.countersign.deploy.review.internal.Loss;
+import io.countersign.deploy.review.internal.Losses;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
@@ -71,15 +73,18 @@ final class RecordProposal {
     Configuration content = begun.orElse(wanted);
     int version = format.choose(content, begun.isPresent());
     Configuration before = ring().configuration();
-    List<LockLoss> losses =
+    List<LockLoss> locks =
         LockChanges.changed(before, content).isEmpty()
             ? LockLoss.between(before, content)
             : LockChanges.assess(before, content, session.api().locks(), losing);
-    List<String> lines = new ArrayList<>(losses.stream().map(LockLoss::text).toList());
-    lines.addAll(ChangeSummary.lines(before, content, shortened));
+    List<Loss> losses = Losses.of(ring(), content, locks);
+    LossConsent.require(losses, losing);
+    List<String> lines = new ArrayList<>(ChangeSummary.lines(losses, before, content, shortened));
     lines.addAll(warnings);
     lines.addAll(LockChanges.reminders(before, content, losses));
-    if (!warnings.isEmpty() || (begun.isEmpty() && version >= AccessPolicy.RECORD_VERSION)) {
+    if (!warnings.isEmpty()
+        || losses.stream().anyMatch(Loss::isGrave)
+        || (begun.isEmpty() && version >= AccessPolicy.RECORD_VERSION)) {
       confirmation.accept(lines);
     } else {
       lines.forEach(this::progress);

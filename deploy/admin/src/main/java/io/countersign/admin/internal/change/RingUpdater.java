@@ -7,6 +7,7 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.client.Outcome;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
+import io.countersign.deploy.review.internal.Losses;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
@@ -225,12 +226,15 @@ public final class RingUpdater implements AutoCloseable {
           boolean withdraws;
           if (wanted.isEmpty() || drafts.isFinished(ring(), wanted.get())) {
             whenSigned.run();
-            if (drafts.finished(ring()).isPresent()) {
+            Optional<Long> finished = drafts.finished(ring());
+            if (finished.isPresent()) {
               behind = delivery.awaitApplied(); // The coordinator may only just have applied it.
             }
             progress(
-                "nothing was changed, because record %s of ring %s already has this: %s"
-                    .formatted(ring().sequence(), ring().name(), done));
+                finished.isPresent() && drafts.includes(ring(), configurationAt(finished.get()))
+                    ? active(finished.get(), done)
+                    : "nothing needed changing, because record %s of ring %s already has this: %s"
+                        .formatted(ring().sequence(), ring().name(), done));
             renewLocksOfFinished();
             withdraws = delivery.hasUnconfirmedWithdrawal();
           } else {
@@ -238,9 +242,7 @@ public final class RingUpdater implements AutoCloseable {
             proposal.signAndSubmit(wanted.get(), warnings, losing, shortened, this::confirm);
             whenSigned.run();
             behind = delivery.awaitApplied();
-            progress(
-                "record %d of ring %s is active: %s"
-                    .formatted(ring().sequence(), ring().name(), done));
+            progress(active(ring().sequence(), done));
             renewLocks(before);
             withdraws = Withdrawals.since(before, ring());
           }
@@ -253,6 +255,10 @@ public final class RingUpdater implements AutoCloseable {
           whenActive.run();
           renewLocks(active); // The commit of a resharing can change cards too.
         });
+  }
+
+  private String active(long record, String done) {
+    return "record %d of ring %s is active: %s".formatted(record, ring().name(), done);
   }
 
   /** People often approve while no command waits, and the coordinator applies the record. */
@@ -319,8 +325,8 @@ public final class RingUpdater implements AutoCloseable {
           }
           byte[] document = promised.get();
           Configuration before = ring().configuration();
-          confirm(
-              ChangeSummary.lines(before, AdminDocument.proposedConfiguration(document, ring())));
+          Configuration after = AdminDocument.proposedConfiguration(document, ring());
+          confirm(ChangeSummary.lines(Losses.of(ring(), after), before, after, shortened));
           long sequence = ring().sequence() + 1;
           proposal.signAndSubmitPromised(document, clock);
           behind = delivery.awaitApplied();

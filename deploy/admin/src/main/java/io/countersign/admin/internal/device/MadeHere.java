@@ -13,7 +13,7 @@ import java.util.Map;
 public final class MadeHere {
   private static final List<Map.Entry<String, String>> LINES =
       List.of(
-          Map.entry("party", "add party %s, created on this machine"),
+          Map.entry("party", "add member %s, created on this machine"),
           Map.entry("approver", "add approver %s: machines that approve like the existing ones"));
 
   private MadeHere() {}

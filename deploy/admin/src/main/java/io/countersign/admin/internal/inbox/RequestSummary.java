@@ -3,9 +3,11 @@ package io.countersign.admin.internal.inbox;
 import io.countersign.client.internal.CheckCodes;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.review.internal.Headline;
+import io.countersign.deploy.review.internal.KeyNames;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -101,10 +103,21 @@ public record RequestSummary(
   List<String> signedLines() {
     return Stream.of(
             "asked by  " + requester + ", valid until " + Instant.ofEpochSecond(notAfter),
-            "document  " + name + ", " + length(),
-            "key       " + key + " (" + purpose + "), " + algorithm)
+            "document  "
+                + (isRecord() ? "a configuration record named " : "")
+                + name
+                + ", "
+                + length(),
+            "key       "
+                + (key.equals(RingRecord.SWA) ? KeyNames.of(key) : key + " (" + purpose + ")")
+                + ", "
+                + algorithm)
         .map(SafeText::line)
         .toList();
+  }
+
+  private boolean isRecord() {
+    return key.equals(RingRecord.SWA) && name.matches("record-[0-9]+-of-.+");
   }
 
   List<String> hashLines() {
@@ -159,18 +172,20 @@ public record RequestSummary(
             .map(Headline::text)
             .map(
                 text ->
-                    text.endsWith(" " + name) || text.endsWith(SafeText.quoted(name))
+                    (isRecord() && text.startsWith(Headline.RING_CHANGE))
+                            || text.endsWith(" " + name)
+                            || text.endsWith(SafeText.quoted(name))
                         ? text
                         : text + "; " + name)
             .orElse(name);
     return SafeText.line(
-        "%s  %-8s  %s, %s, key %s, asked by %s, until %s, %s"
+        "%s  %-8s  %s, %s, %s, asked by %s, until %s, %s"
             .formatted(
                 id,
                 decision,
                 lead,
                 length(),
-                key,
+                KeyNames.of(key),
                 requester,
                 Instant.ofEpochSecond(notAfter),
                 stateText()));

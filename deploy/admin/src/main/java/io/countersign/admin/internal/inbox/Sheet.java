@@ -5,6 +5,7 @@ import io.countersign.agent.internal.delegation.Authority;
 import io.countersign.coordinator.internal.request.GrantUses;
 import io.countersign.deploy.review.internal.ApprovalProgress;
 import io.countersign.deploy.review.internal.Headline;
+import io.countersign.deploy.review.internal.KeyNames;
 import io.countersign.deploy.review.internal.Members;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
@@ -57,12 +58,13 @@ public record Sheet(
 
   public List<String> lines() {
     List<String> lines = new ArrayList<>(headline().rows());
+    warnings().forEach(warning -> lines.addAll(Review.warningRows(warning)));
     lines.addAll(RequesterLines.of(asked.signed()));
     lines.addAll(summary().signedLines());
     linkedPerson()
         .ifPresent(name -> lines.add("linked to " + name + ", who controls that requester"));
     review.ifPresent(content -> lines.addAll(content.lines()));
-    warnings().forEach(warning -> lines.add("WARNING   " + warning));
+
     authority.ifPresent(
         right ->
             lines.add(
@@ -74,9 +76,9 @@ public record Sheet(
     }
     if (!unlocks().isEmpty()) {
       lines.add(
-          "unlocks   approving also unlocks the share of key %s at %s%s"
+          "unlocks   approving also unlocks the share of %s at %s%s"
               .formatted(
-                  request().key(),
+                  KeyNames.of(request().key()),
                   String.join(", ", unlocks()),
                   UnlockDocument.isRequested(request()) ? "" : ", for this request"));
     }

@@ -80,7 +80,7 @@ public record Installation(
     if (installed.isEmpty() && known.isEmpty()) {
       throw new AdminException(
           Reason.LOCAL,
-          "record %s of ring %s lists no party whose keys are in %s: run this where you ran 'countersign node new' or 'ring join --device', with a welcome file from after the party was added"
+          "record %s of ring %s lists no member whose keys are in %s: run this where you ran 'countersign node new' or 'ring join --device', with a welcome file from after the member was added"
               .formatted(ring.sequence(), ring.name(), home));
     }
     List<String> updated = installer.updateParties(apis);

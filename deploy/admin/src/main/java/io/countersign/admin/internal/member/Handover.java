@@ -68,7 +68,7 @@ public record Handover(boolean isLocal, WordsCheck words, Optional<WelcomeFile.C
       RingRecord.PartyEntry entry = PartyChanges.existing(ring, name);
       if (!entry.role().equals(role.label())) {
         throw new AdminException(
-            Reason.REFUSED, "the ring has a party " + name + " already: choose another name");
+            Reason.REFUSED, "the ring has a member " + name + " already: choose another name");
       }
       return new JoinRequest(JoinRequest.VERSION, entry, "");
     }

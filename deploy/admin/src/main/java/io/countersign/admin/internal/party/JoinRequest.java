@@ -98,7 +98,8 @@ public record JoinRequest(int v, RingRecord.PartyEntry party, String api) {
         || entry.revoked()
         || !entry.formerTls().isEmpty()
         || !KeyProof.isIn(party.tls(), party)) {
-      throw new EvidenceException(CHECK, "it is not the entry of a new party with its own TLS key");
+      throw new EvidenceException(
+          CHECK, "it is not the entry of a new member with its own TLS key");
     }
     requireAddresses(request.role(), entry.address(), request.api());
     return request;

@@ -99,7 +99,7 @@ public final class PartyChanges {
     if (!isListed(ring, request)) {
       require(
           ring.party(request.name()).isEmpty(),
-          "the ring has or had a party "
+          "the ring has or had a member "
               + request.name()
               + ": choose another name, or give it these keys with 'countersign node"
               + " replace'");
@@ -191,12 +191,12 @@ public final class PartyChanges {
             .orElseThrow(
                 () ->
                     refusal(
-                        "ring %s has no party '%s'; it has %s"
+                        "ring %s has no member '%s'; it has %s"
                             .formatted(
                                 ring.name(),
                                 Name.printable(name),
                                 ring.parties().stream().map(Ring.Party::name).toList())));
-    require(!entry.revoked(), name + " is revoked for good: add a party with another name");
+    require(!entry.revoked(), name + " is revoked for good: add a member with another name");
     return entry;
   }
 

@@ -22,7 +22,9 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,17 +41,36 @@ public record PartyRenewal(
     }
     if (!Name.isValid(party)) {
       throw new AdminException(
-          Reason.LOCAL, "'" + Name.printable(party) + "' is not a valid party name");
+          Reason.LOCAL, "'" + Name.printable(party) + "' is not a valid member name");
     }
     WaitingNote note =
         new WaitingNote(
             updater.session().keys().records(),
             "renew-" + party + "-" + validity.toDays() + (stolen ? "-stolen" : ""));
+    Optional<X509Certificate> current = updater.ring().party(party).map(Ring.Party::tls);
     Optional<X509Certificate> waiting =
-        note.read().map(hex -> RecordKeys.certificate(party, hex)).filter(this::isRecent);
+        note.read().flatMap(line -> resumable(line, current)).filter(this::isRecent);
     X509Certificate renewed = waiting.isPresent() ? waiting.get() : make(updater.folder());
-    note.write(RingRenewal.hex(renewed));
+    note.write(
+        RingRenewal.hex(renewed) + current.map(tls -> " " + RingRenewal.hex(tls)).orElse(""));
     return note.endWith(replace(renewed, updater));
+  }
+
+  /**
+   * Returns the noted certificate, unless another change has given the party a new key meanwhile.
+   * The noted key may then be gone, or stolen with the one before.
+   *
+   * @param line the certificate, then the one that it was to replace, which earlier builds left out
+   */
+  Optional<X509Certificate> resumable(String line, Optional<X509Certificate> current) {
+    List<X509Certificate> noted =
+        Stream.of(line.split(" ")).map(hex -> RecordKeys.certificate(party, hex)).toList();
+    boolean overtaken =
+        noted.size() > 1
+            && current.isPresent()
+            && noted.stream()
+                .noneMatch(one -> one.getPublicKey().equals(current.get().getPublicKey()));
+    return overtaken ? Optional.empty() : Optional.of(noted.get(0));
   }
 
   private boolean isRecent(X509Certificate generated) {

@@ -15,6 +15,9 @@ public final class RequestOutcomes {
     return Json.readIgnoringUnknown("api", answer.json().toByteArray(), RequestView.class);
   }
 
+  /**
+   * Returns the sentence that follows a {@link RequestProgress}, which has said what is missing.
+   */
   public static String sentence(Reply reply, String document) {
     return sentence(view(reply.answer()), reply.outcome(), document);
   }
@@ -30,13 +33,10 @@ public final class RequestOutcomes {
               + view.mode()
               + ", by "
               + String.join(", ", view.signers());
-      case PENDING ->
-          id + " is accepted and waits: " + view.missing() + ". Run the same command again later";
+      case PENDING -> id + " stays open. Run the same command again later";
       case CANNOT_SUCCEED ->
           id
-              + " cannot be signed as things stand: "
-              + view.missing()
-              + ". It stays open and is signed when they return; run the same command again then";
+              + " cannot be signed as things stand. It stays open and is signed when what it waits for returns; run the same command again then";
       case REFUSED -> id + " is " + view.state() + ": " + view.reason();
       case WRONG_SIGNATURE ->
           id + ": the coordinator's answer is not a signature of " + document + "; do not trust it";

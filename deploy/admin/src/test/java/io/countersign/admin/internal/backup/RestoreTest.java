@@ -94,7 +94,7 @@ class RestoreTest {
     Path file = backup();
 
     assertThatThrownBy(() -> restore().parties(List.of(file, file), false))
-        .hasMessageContaining("same party");
+        .hasMessageContaining("same member");
     assertThatThrownBy(() -> restore().store(List.of(file), home.resolve("store")))
         .hasMessageContaining("of a crypto service");
   }

@@ -7,6 +7,8 @@ import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.admin.internal.unlock.UnlockRequests;
 import io.countersign.coordinator.LocksView;
 import io.countersign.deploy.review.internal.LockLoss;
+import io.countersign.deploy.review.internal.Loss;
+import io.countersign.deploy.review.internal.Losses;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -83,11 +85,12 @@ class LockChangesTest {
     Configuration after = RingChange.of(ring).revoke("bo").configuration(Instant.now());
     LocksView locks = new LocksView(List.of());
 
-    assertThatThrownBy(() -> LockChanges.assess(before, after, locks, Set.of("other")))
+    List<Loss> losses = Losses.of(ring, after, LockChanges.assess(before, after, locks, Set.of()));
+    assertThatThrownBy(() -> LossConsent.require(losses, Set.of("other")))
         .hasMessageContainingAll("lose key main for good", "member add", "--lose-key main");
-    List<LockLoss> losses = LockChanges.assess(before, after, locks, Set.of("main"));
-    assertThat(losses).extracting(LockLoss::phrase).containsExactly("lose key main for good");
-    assertThat(LockLoss.between(before, after)).isEqualTo(losses);
+    LossConsent.require(losses, Set.of("main"));
+    assertThat(losses).extracting(Loss::phrase).startsWith("lose key main for good");
+    assertThat(Losses.of(ring, after)).isEqualTo(losses);
     assertThat(LockChanges.reminders(before, after, losses)).isEmpty();
   }
 

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -111,7 +112,28 @@ class RepeatedChangeTest {
                 new ChangeSettings(Duration.ZERO, Optional.of(Duration.ofDays(8)), false, false, "")
                     .validity(ring))
         .hasMessageContaining("7d");
-    assertThat(ChangeSummary.lines(before, ring.configuration()))
-        .anyMatch(line -> line.startsWith("  key main: "));
+    assertThat(ChangeSummary.lines(List.of(), before, ring.configuration(), diff -> diff))
+        .anyMatch(line -> line.startsWith("Afterwards, for key main"));
+  }
+
+  @Test
+  void anAppliedDraftIsToldFromOneThatWasOvertaken() throws IOException {
+    drafts.keep(ring, extend(today).configuration(today), 0);
+    Configuration other = RingChange.of(ring).revoke("device-3").configuration(today);
+
+    assertThat(drafts.includes(ring, other)).isFalse();
+    MADE.take(ring, extend(today));
+    assertThat(drafts.includes(ring, ring.configuration())).isTrue();
+  }
+
+  @Test
+  void aDealtKeyIsNotAddedOnceOneOfItsDevicesHasLeft() {
+    KeyRecord dealt = ring.key(TestRing.MAIN).orElseThrow().record();
+    KeyDealing.requireStaying(dealt, ring);
+
+    MADE.take(ring, RingChange.of(ring).revoke("device-3"));
+
+    assertThatThrownBy(() -> KeyDealing.requireStaying(dealt, ring))
+        .hasMessageContaining("device-3");
   }
 }

@@ -21,7 +21,7 @@ class MadeHereTest {
 
     assertThat(MadeHere.folded(whole).lines())
         .containsExactly(
-            "add party garnet, agents-garnet, created on this machine",
+            "add member garnet, agents-garnet, created on this machine",
             "add approver garnet-1: machines that approve like the existing ones",
             "change approver ada",
             "    detail",

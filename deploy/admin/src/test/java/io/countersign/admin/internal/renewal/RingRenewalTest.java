@@ -15,8 +15,10 @@ import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,5 +113,20 @@ class RingRenewalTest {
   private RingRenewal prepare(Instant now) throws IOException {
     return RingRenewal.prepare(
         ring, new LocalParties(new RingFolder(folder)), folder.resolve("records"), now, 825);
+  }
+
+  @Test
+  void aWaitingCertificateIsDroppedOnceAnotherChangeHasReplacedTheKey() {
+    X509Certificate former = ring.party("device-1").orElseThrow().tls();
+    X509Certificate waiting = ring.party("device-2").orElseThrow().tls();
+    X509Certificate other = ring.party("device-3").orElseThrow().tls();
+    PartyRenewal renewal =
+        new PartyRenewal("device-1", null, Duration.ofDays(9), false, Clock.systemUTC());
+    String note = RingRenewal.hex(waiting) + " " + RingRenewal.hex(former);
+
+    assertThat(renewal.resumable(note, Optional.of(former))).contains(waiting);
+    assertThat(renewal.resumable(note, Optional.of(waiting))).contains(waiting);
+    assertThat(renewal.resumable(note, Optional.of(other))).isEmpty();
+    assertThat(renewal.resumable(RingRenewal.hex(waiting), Optional.of(former))).contains(waiting);
   }
 }

@@ -2,7 +2,6 @@ package io.countersign.deploy.review.internal;
 
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
-import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
@@ -13,20 +12,14 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
-import io.countersign.protocol.evidence.internal.CustodyEffects;
 import io.countersign.protocol.evidence.internal.LocalChange;
 import io.countersign.protocol.evidence.internal.Renewal;
-import io.countersign.protocol.evidence.internal.SmallestSets;
 import java.nio.charset.StandardCharsets;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Reviews the documents that change a ring: records, key revisions and owners' consents. */
 final class AdminReview {
-  /** The headline leads with so many, and leaves room for the change itself. */
-  private static final int MOST_LOSSES = 3;
 
   private AdminReview() {}
 
@@ -79,25 +72,14 @@ final class AdminReview {
               + " which devices sign no other. Expired cards count.");
     }
     String whole = part.isPresent() ? ", the last part of a longer change; all of it is shown" : "";
-    List<LockLoss> losses = LockLoss.between(ring.configuration(), after);
-    losses.forEach(loss -> page.note(loss.text()));
-    List<Change> changes = changes(ring, after, page);
-    page.headline(
-        Headline.RING_CHANGE,
-        losses.stream()
-                .sorted(Comparator.comparing(loss -> !loss.losesKey()))
-                .limit(MOST_LOSSES)
-                .map(loss -> loss.phrase() + "; ")
-                .collect(Collectors.joining())
-            + ChangeSentence.of(changes));
+    List<Change> changes = changes(Headline.RING_CHANGE, ring, after, page);
     return page.finish("record", title + whole, changes);
   }
 
   private static Review consent(Ring ring, SigningRequest request, byte[] bytes, Page page) {
     OwnerConsent consent = OwnerConsent.read(bytes, ring);
     consent.reasons().forEach(reason -> page.note("Needs your consent: " + reason));
-    List<Change> changes = changes(ring, consent.configuration(), page);
-    page.headline("Owners' consent", ChangeSentence.of(changes));
+    List<Change> changes = changes("Owners' consent", ring, consent.configuration(), page);
     return page.finish(
         "consent",
         "the consent of the owners of key " + request.key() + " to this change",
@@ -127,27 +109,14 @@ final class AdminReview {
     return key.purposes() + (key.signsAnything() ? ", and any bytes unseen" : "");
   }
 
-  /** Returns the changes, and notes each key for which they alter how few could sign. */
-  private static List<Change> changes(Ring ring, Configuration after, Page page) {
-    for (RingRecord.KeyEntry entry : after.record().keys()) {
-      if (!entry.deleted()) {
-        String key = entry.metadata().name();
-        SmallestSets next = SmallestSets.of(after, key);
-        if (!next.isAsSmallAs(SmallestSets.of(ring, key))) {
-          page.note("Afterwards, for key " + key + ": " + next.textWithExamples());
-        }
-      }
-    }
-    for (Custody.Reshare order : after.policy().custody().reshares()) {
-      if (!ring.policy().custody().reshares().contains(order)) {
-        page.note(
-            "Once key %s is reshared: %s"
-                .formatted(
-                    order.key(),
-                    SmallestSets.of(CustodyEffects.projected(after, order), order.key())
-                        .textWithExamples()));
-      }
-    }
-    return ConfigurationDiff.between(ring.configuration(), after).changes();
+  /** Returns the changes, and puts their headline and what gets worse on the page. */
+  private static List<Change> changes(String kind, Ring ring, Configuration after, Page page) {
+    Configuration before = ring.configuration();
+    List<Loss> losses = Losses.of(ring, after);
+    losses.forEach(loss -> page.warn(loss.text()));
+    SoleSigners.lines(before, after).forEach(page::note);
+    List<Change> changes = ConfigurationDiff.between(before, after).changes();
+    page.headline(kind, ChangeSentence.of(before, after, changes, losses));
+    return changes;
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.protocol.evidence.Configuration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -10,13 +11,36 @@ import java.util.stream.Collectors;
 /** The changes of a record in one sentence, which counts those that it has no room for. */
 final class ChangeSentence {
   private static final int MOST_CHANGES = 3;
+  private static final int MOST_LOSSES = 3;
   private static final int LONGEST = 90;
   private static final String ROLE = "role: ";
 
   private ChangeSentence() {}
 
-  static String of(List<Change> all) {
-    List<Change> changes = all.stream().filter(one -> !one.action().equals("consequence")).toList();
+  /** Leads with grave losses, and ends with the others. */
+  static String of(Configuration before, Configuration after, List<Change> all, List<Loss> losses) {
+    List<String> parts =
+        new ArrayList<>(
+            losses.stream().filter(Loss::isGrave).limit(MOST_LOSSES).map(Loss::phrase).toList());
+    CustodyPhrases custody = new CustodyPhrases(before, after, all);
+    parts.addAll(custody.phrases());
+    List<Change> rest =
+        custody.rest().stream()
+            .filter(one -> !one.action().equals("consequence"))
+            .filter(one -> !parts.contains(one.text()) && !isRightToNewKey(one, before))
+            .toList();
+    if (parts.isEmpty() || !rest.isEmpty()) {
+      parts.add(of(rest));
+    }
+    String lesser =
+        losses.stream()
+            .filter(loss -> !loss.isGrave())
+            .map(Loss::phrase)
+            .collect(Collectors.joining(" and "));
+    return String.join("; ", parts) + (lesser.isEmpty() ? "" : "; this " + lesser);
+  }
+
+  static String of(List<Change> changes) {
     if (changes.isEmpty()) {
       return "change nothing";
     }
@@ -43,13 +67,21 @@ final class ChangeSentence {
         + (more > 0 ? "; and " + Headline.count(more, "more change") : "");
   }
 
+  /** A new key's approvers are part of its addition. */
+  private static boolean isRightToNewKey(Change change, Configuration before) {
+    String start = "change " + Entries.RIGHT;
+    return change.text().startsWith(start)
+        && before.record().keys().stream()
+            .noneMatch(key -> change.text().startsWith(start + key.metadata().name() + " "));
+  }
+
   /** Returns the words that precede a change's names. */
   private static String verb(Change change) {
     if (change.action().equals("revoke")) {
       return "revoke";
     }
     if (change.action().equals("change")) {
-      String entry = " of " + change.kind();
+      String entry = " of " + Entries.noun(change.kind());
       int at = change.text().indexOf(entry + " " + String.join(", ", change.names()));
       return at < 0 ? change.text() : change.text().substring(0, at) + entry;
     }
@@ -59,6 +91,6 @@ final class ChangeSentence {
             .filter(line -> line.startsWith(ROLE))
             .map(line -> line.substring(ROLE.length()))
             .findFirst()
-            .orElse(change.kind());
+            .orElse(Entries.noun(change.kind()));
   }
 }

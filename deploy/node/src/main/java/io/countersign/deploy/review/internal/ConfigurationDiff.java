@@ -39,7 +39,7 @@ public record ConfigurationDiff(List<Change> changes) {
     changes.addAll(Consequences.between(before, after));
     changes.addAll(CustodyNotes.between(before, after));
     changes.addAll(ServiceNotes.between(before, after));
-    return new ConfigurationDiff(changes);
+    return new ConfigurationDiff(RepeatedChanges.merged(changes));
   }
 
   /** Returns the changes as lines of text; none if the configurations say the same. */
@@ -99,14 +99,34 @@ public record ConfigurationDiff(List<Change> changes) {
         action,
         kind,
         List.of(name),
-        action + " " + kind + " " + name,
-        fields.entrySet().stream().map(field -> field.getKey() + ": " + field.getValue()).toList());
+        action + " " + Entries.noun(kind) + " " + name,
+        details(fields));
+  }
+
+  /** Returns a line for each field. Fields of one series share a line if they have one value. */
+  private static List<String> details(Map<String, String> fields) {
+    Map<List<String>, List<String>> names = new LinkedHashMap<>();
+    fields.forEach(
+        (label, value) -> {
+          String start = Entries.SERIES.stream().filter(label::startsWith).findAny().orElse(label);
+          names
+              .computeIfAbsent(List.of(start, value), unused -> new ArrayList<>())
+              .add(label.substring(start.length()));
+        });
+    return names.entrySet().stream()
+        .map(
+            line ->
+                line.getKey().get(0)
+                    + String.join(", ", line.getValue())
+                    + ": "
+                    + line.getKey().get(1))
+        .toList();
   }
 
   /** Describes the edits of one field in one line, or in one line for each new value. */
   private static Change grouped(String kind, String label, List<Edit> edits) {
     List<String> names = edits.stream().map(Edit::name).toList();
-    String who = kind + " " + String.join(", ", names);
+    String who = Entries.noun(kind) + " " + String.join(", ", names);
     Map<String, List<Edit>> byValue =
         edits.stream()
             .collect(Collectors.groupingBy(Edit::to, LinkedHashMap::new, Collectors.toList()));

@@ -36,6 +36,10 @@ public final class CrlReview {
   private static final int MOST_ENTRIES = 20;
 
   private final Page page;
+
+  /** True if the key certifies for OpenSSH, whose serial numbers are decimal. */
+  private final boolean ssh;
+
   private int total;
 
   /** The first name of each certificate that is known to be the issuer's, by serial number. */
@@ -56,6 +60,8 @@ public final class CrlReview {
       String name = names.get(serial(entry));
       if (name != null) {
         named.add(name);
+      } else if (isSsh(serial(entry)) && named.size() < MOST_ENTRIES) {
+        named.add("SSH serial " + serial(entry));
       }
       add((name == null ? "" : name + ", ") + text(entry));
     }
@@ -81,8 +87,9 @@ public final class CrlReview {
     }
   }
 
-  private CrlReview(Page page) {
+  private CrlReview(Page page, boolean ssh) {
     this.page = page;
+    this.ssh = ssh;
   }
 
   /**
@@ -92,12 +99,20 @@ public final class CrlReview {
   public static Review of(
       Ring ring, SigningRequest request, Octets content, CrlContext context, boolean full) {
     return ring.key(request.key())
-        .flatMap(key -> of(key.verificationKey(), content, context, full))
+        .flatMap(
+            key ->
+                of(
+                    key.verificationKey(),
+                    key.record().purposes().contains(ContentKind.SSH.purpose()),
+                    content,
+                    context,
+                    full))
         .orElseGet(() -> Review.of(ring, request, content, full));
   }
 
   /** Returns empty if the content is not a TBSCertList in DER. */
-  static Optional<Review> of(PublicKey key, Octets content, CrlContext context, boolean full) {
+  static Optional<Review> of(
+      PublicKey key, boolean ssh, Octets content, CrlContext context, boolean full) {
     Page page = new Page(full);
     Optional<Octets> previous = context.previous();
     try {
@@ -109,7 +124,7 @@ public final class CrlReview {
         page.warn(
             "the coordinator's previous CRL is not signed by this key: tell your administrator");
       }
-      CrlReview review = new CrlReview(page);
+      CrlReview review = new CrlReview(page, ssh);
       TbsCrl crl = TbsCrl.of(content);
       context.certificates().stream()
           .limit(CrlContext.MOST_CERTIFICATES)
@@ -182,7 +197,7 @@ public final class CrlReview {
           }
         });
     Listing dropped = new Listing("no longer revoked");
-    earlier.keySet().forEach(serial -> dropped.add("serial 0x" + serial.toString(16)));
+    earlier.keySet().forEach(serial -> dropped.add(text(serial)));
 
     page.headline(Headline.CRL, sentence(added, changed, dropped));
     added.show();
@@ -228,11 +243,23 @@ public final class CrlReview {
   }
 
   private String text(TBSCertList.CRLEntry entry) {
-    return "serial 0x%s, %s%s"
+    return "%s, %s%s"
         .formatted(
-            serial(entry).toString(16),
+            text(serial(entry)),
             Asn1Text.of(entry.getRevocationDate()),
             ExtensionFields.inline(entry.getExtensions(), page));
+  }
+
+  private String text(BigInteger serial) {
+    String hex = "0x" + serial.toString(16);
+    return isSsh(serial) ? "serial %s (%s)".formatted(serial, hex) : "serial " + hex;
+  }
+
+  private boolean isSsh(BigInteger serial) {
+    return ssh
+        && serial.signum() > 0
+        && serial.bitLength() <= Long.SIZE
+        && !names.containsKey(serial);
   }
 
   private static BigInteger serial(TBSCertList.CRLEntry entry) {

@@ -87,9 +87,11 @@ final class CustodyNotes {
       Custody.Reshare order = is.reshare(name).orElseThrow();
       List<String> old = key.devices().stream().map(KeyRecord.Device::name).toList();
       List<String> next = order.devices().stream().map(Custody.Holder::device).toList();
-      details.add(
-          "it then needs %d of %d devices (now %d of %d)"
-              .formatted(order.threshold(), next.size(), key.threshold(), old.size()));
+      if (order.threshold() != key.threshold() || next.size() != old.size()) {
+        details.add(
+            "it then needs %d of %d devices (now %d of %d)"
+                .formatted(order.threshold(), next.size(), key.threshold(), old.size()));
+      }
       addMissing(details, "gaining a share: ", next, old);
       addMissing(details, "losing their share: ", old, next);
       if (name.equals(RingRecord.SWA) && 2 * order.threshold() <= next.size()) {
@@ -98,14 +100,19 @@ final class CustodyNotes {
                 .formatted(next.size() / 2 + 1));
       }
     }
-    if (key.families().containsKey(Family.MULT.label())) {
-      details.add(
-          "its shares of family mult are destroyed for good; mode serial then uses the new shares,"
-              + " and gives the same signatures");
-    }
+
     addStale(details, key);
     String when = ordered ? "is then reshared" : "is then refreshed on schedule";
     note("key", name, "key " + name + " " + when + ", with no further approval", details);
+    if (key.families().containsKey(Family.MULT.label())) {
+      note(
+          "key",
+          name,
+          "for key "
+              + name
+              + ", the shares of family mult are destroyed for good; mode serial then uses the new shares, and gives the same signatures",
+          List.of());
+    }
   }
 
   private static void addMissing(

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.ChangedApprovers;
@@ -35,6 +36,13 @@ final class Entries {
   static final String YES = "yes";
   static final String REVOKED = "revoked";
   static final String DELETED = "deleted";
+
+  static final String RIGHT = "right to approve for ";
+  private static final String APPROVALS = "approvals at ";
+  private static final String LOCK = "lock of key ";
+
+  /** The starts of the labels that end with a key's or a device's name. */
+  static final List<String> SERIES = List.of(RIGHT, APPROVALS, LOCK);
 
   private static final List<String> KINDS =
       List.of(
@@ -136,6 +144,11 @@ final class Entries {
     return entries.kinds;
   }
 
+  /** Returns the word that users read for a kind of entry. */
+  static String noun(String kind) {
+    return kind.equals("party") ? "member" : kind;
+  }
+
   private static <T> boolean isAt(List<T> entries, int at, T entry) {
     return at < entries.size() && entries.get(at).equals(entry);
   }
@@ -235,7 +248,7 @@ final class Entries {
     boolean unlimited =
         party.role().equals("requester") && policy.requester(party.name()).isEmpty();
     entry("party", party.name())
-        .put("role", party.role())
+        .put("role", party.role().equals(Role.AGENTS.label()) ? "approvers' node" : party.role())
         .put("address", party.address())
         .put("identity key", Fingerprints.serial(party.identity()))
         .put("agreement key", Fingerprints.serial(party.agreement()))
@@ -307,7 +320,7 @@ final class Entries {
     for (RingRecord.AgentEntry agent : at) {
       agent.keys().forEach(key -> rights.merge(key, agent.device(), (a, b) -> a + ", " + b));
     }
-    rights.forEach((key, devices) -> fields.put("right to approve for " + key, "at " + devices));
+    rights.forEach((key, devices) -> fields.put(RIGHT + key, "at " + devices));
     fields.put(REVOKED, common(at, agent -> agent.revoked() ? YES : ""));
   }
 
@@ -458,8 +471,7 @@ final class Entries {
             .put("ordered after record", String.valueOf(order.ordered()));
     for (Custody.Holder holder : order.devices()) {
       fields.put(
-          "approvals at " + holder.device(),
-          holder.quorum() + " of " + or(holder.approvers(), "nobody"));
+          APPROVALS + holder.device(), holder.quorum() + " of " + or(holder.approvers(), "nobody"));
     }
   }
 
@@ -481,7 +493,7 @@ final class Entries {
           copy.keyIds().size() + ", " + Fingerprints.of(String.join(",", copy.keyIds())));
     }
     for (Custody.Lock lock : copy.locks()) {
-      fields.put("lock of key " + lock.key(), lock.need() + " of " + or(lock.cards(), "nobody"));
+      fields.put(LOCK + lock.key(), lock.need() + " of " + or(lock.cards(), "nobody"));
     }
   }
 

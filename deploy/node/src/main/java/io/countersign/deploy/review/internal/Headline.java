@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * @param sentence such as {@code revoke yuri}
  */
 public record Headline(String kind, String sentence) {
-  static final String RING_CHANGE = "Ring change";
+  public static final String RING_CHANGE = "Ring change";
   static final String KEY_CHANGE = "Key change";
   static final String DOCUMENT = "Document";
   static final String CERTIFICATE = "Certificate";
@@ -38,7 +38,7 @@ public record Headline(String kind, String sentence) {
   /** Returns what the request says without its content. */
   public static Headline of(SigningRequest request) {
     String sign = "sign " + name(request.name());
-    String key = "key " + request.key();
+    String key = KeyNames.of(request.key());
     return switch (RequestKind.of(request)) {
       case DOCUMENT, CMS -> new Headline(DOCUMENT, sign);
       case X509 -> new Headline(CERTIFICATE, sign);
@@ -50,7 +50,10 @@ public record Headline(String kind, String sentence) {
       case TIMESTAMP -> new Headline("Time stamp", sign);
       case LICENCE -> new Headline("Release", sign);
       case ADMIN ->
-          new Headline(request.key().equals(RingRecord.SWA) ? RING_CHANGE : KEY_CHANGE, sign);
+          request.key().equals(RingRecord.SWA)
+              ? new Headline(
+                  RING_CHANGE, "sign a configuration record named " + name(request.name()))
+              : new Headline(KEY_CHANGE, sign);
       case BATCH -> new Headline("Batch", "sign a list of documents with " + key);
       case GRANT ->
           new Headline(

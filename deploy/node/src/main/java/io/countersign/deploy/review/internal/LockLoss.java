@@ -67,19 +67,20 @@ public record LockLoss(String key, List<String> devices, boolean losesKey) {
         : Optional.of(new LockLoss(key.name(), stranded, lost));
   }
 
-  /** Returns what is lost, as a phrase that starts with "lose". */
-  public String phrase() {
-    return losesKey
-        ? "lose key %s for good".formatted(key)
-        : "lose the share of key %s at %s".formatted(key, String.join(", ", devices));
-  }
-
-  /** Returns what is lost and why, in one sentence. */
-  public String text() {
-    return losesKey
-        ? "This will %s: too few of its locks could be opened, and no later card or backup helps."
-            .formatted(phrase())
-        : "This will %s: too few of its lock's cards stay in force. The key still signs, and 'countersign device replace' restores its margin."
-            .formatted(phrase());
+  Loss loss() {
+    if (losesKey) {
+      return Loss.ofKey(
+          Loss.Kind.LOCKS,
+          key,
+          "too few of its locks could be opened, and no later card or backup helps");
+    }
+    String phrase =
+        "lose the share of %s at %s".formatted(KeyNames.of(key), String.join(", ", devices));
+    return new Loss(
+        Loss.Kind.SHARE,
+        List.of(key),
+        phrase,
+        "This will %s: too few of its lock's cards stay in force. 'countersign device replace' restores the key's margin."
+            .formatted(phrase));
   }
 }

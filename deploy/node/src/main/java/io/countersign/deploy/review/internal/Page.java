@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Collects the lines of a {@link Review} and keeps them safe and bounded. It folds long lines
@@ -19,6 +20,8 @@ final class Page {
 
   /** No character below this code point takes two columns. */
   private static final int FIRST_WIDE = 0x1100;
+
+  private static final Pattern AFTER_SPACE = Pattern.compile("(?<= )");
 
   private final boolean full;
   private final List<String> body = new ArrayList<>();
@@ -126,23 +129,34 @@ final class Page {
     rows(line, indent).forEach(row -> add(row, most));
   }
 
-  /** Folds a line of safe text to the page's width. Each further row begins with the indent. */
+  /**
+   * Folds a line of safe text to the page's width, after a space unless a word fills a whole row.
+   * Each further row begins with the indent, and no character is dropped.
+   */
   static List<String> rows(String line, String indent) {
     List<String> rows = new ArrayList<>();
     StringBuilder row = new StringBuilder();
     int columns = 0;
-    for (int point : line.codePoints().toArray()) {
-      int width = point < FIRST_WIDE ? 1 : 2;
-      if (columns + width > COLUMNS) {
-        rows.add(row.toString());
-        row = new StringBuilder(indent);
-        columns = indent.length();
+    for (String word : AFTER_SPACE.split(line, -1)) {
+      int length = word.codePoints().map(Page::width).sum();
+      boolean moves = columns + length > COLUMNS && indent.length() + length <= COLUMNS;
+      for (int point : word.codePoints().toArray()) {
+        if (moves || columns + width(point) > COLUMNS) {
+          rows.add(row.toString());
+          row = new StringBuilder(indent);
+          columns = indent.length();
+          moves = false;
+        }
+        row.appendCodePoint(point);
+        columns += width(point);
       }
-      row.appendCodePoint(point);
-      columns += width;
     }
     rows.add(row.toString());
     return rows;
+  }
+
+  private static int width(int point) {
+    return point < FIRST_WIDE ? 1 : 2;
   }
 
   private void add(String row, int most) {

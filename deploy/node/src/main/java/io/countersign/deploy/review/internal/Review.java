@@ -149,6 +149,11 @@ public record Review(
         headline);
   }
 
+  /** Returns a warning in rows that a terminal need not fold. */
+  public static List<String> warningRows(String warning) {
+    return Page.rows("WARNING   " + warning, " ".repeat(10));
+  }
+
   /** Returns the review as lines of text, without the warnings. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>(List.of("content   " + title));

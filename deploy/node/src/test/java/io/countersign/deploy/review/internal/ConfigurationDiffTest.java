@@ -155,7 +155,7 @@ class ConfigurationDiffTest {
 
     assertThat(String.join("\n", ConfigurationDiff.between(ring.configuration(), after).lines()))
         .startsWith("add approver zoe")
-        .contains(EnrolmentFile.words(enrolment), "for main: at device-1, device-2", "2 of 4");
+        .contains(EnrolmentFile.words(enrolment), "for main, swa: at device-1, device-2", "2 of 4");
   }
 
   @Test
@@ -207,7 +207,7 @@ class ConfigurationDiffTest {
 
     assertThat(lines(ring, backUp(ring, change, "device-2")))
         .contains(
-            "WARNING: custodians can then gather the 2 shares that key main needs",
+            "WARNING: custodians can then gather the 2 shares that each of key main and the admin key swa needs",
             "    with the copies, these are enough: ben, cat");
   }
 

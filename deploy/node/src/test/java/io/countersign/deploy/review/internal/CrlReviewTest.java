@@ -83,12 +83,23 @@ class CrlReviewTest {
     Octets next = Octets.of(crl(2, 1, 3, CRLReason.superseded).getTBSCertList().getEncoded());
 
     Review review =
-        CrlReview.of((RSAPublicKey) KEY.getPublic(), next, context, false).orElseThrow();
+        CrlReview.of((RSAPublicKey) KEY.getPublic(), false, next, context, false).orElseThrow();
 
     assertThat(review.headline().map(Headline::text))
         .contains("Revocation list: revoke www.example.com and 1 more");
     assertThat(review.items().get(0).text()).startsWith("serial 0x3,");
     assertThat(review.items().get(1).text()).startsWith("www.example.com, serial 0x2,");
+  }
+
+  @Test
+  void anSshSerialIsDecimalAsSshdLogsIt() throws Exception {
+    Octets next = Octets.of(crl(1, 255, 255, CRLReason.superseded).getTBSCertList().getEncoded());
+
+    Review review = CrlReview.of(KEY.getPublic(), true, next, CrlContext.NONE, false).orElseThrow();
+
+    assertThat(review.headline().map(Headline::text))
+        .contains("Revocation list: revoke SSH serial 255");
+    assertThat(review.body()).anyMatch(line -> line.startsWith("revoked: serial 255 (0xff),"));
   }
 
   private static X509CertificateHolder certificate(int serial, String name) throws Exception {
@@ -106,6 +117,7 @@ class CrlReviewTest {
   private static Review review(CertificateList crl, Optional<Octets> previous) throws Exception {
     return CrlReview.of(
             (RSAPublicKey) KEY.getPublic(),
+            false,
             Octets.of(crl.getTBSCertList().getEncoded()),
             new CrlContext(previous, List.of()),
             false)

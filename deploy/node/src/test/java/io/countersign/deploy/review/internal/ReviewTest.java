@@ -97,6 +97,17 @@ class ReviewTest {
   }
 
   @Test
+  void aRowEndsBetweenWordsUnlessAWordFillsIt() {
+    String line = "amber, basalt, cobalt ".repeat(9) + "x".repeat(100);
+
+    List<String> rows = Page.rows(line, "");
+
+    assertThat(String.join("", rows)).isEqualTo(line);
+    assertThat(rows)
+        .allMatch(row -> row.length() <= 76 && (row.endsWith(" ") || row.endsWith("x")));
+  }
+
+  @Test
   void aSubjectIsQuotedAndCut() {
     assertThat(Fingerprints.subject("CN=\"" + "x".repeat(500)))
         .isEqualTo("\"CN=<U+0022>" + "x".repeat(60) + "... (440 more characters)\"");
@@ -237,7 +248,8 @@ class ReviewTest {
         record(ring, TestPeople.draft(ring, RingChange.of(ring).revoke("yuri")).octets());
 
     assertThat(review.headline().map(Headline::text))
-        .contains("Ring change: lose the share of key main at device-1; revoke yuri");
+        .contains(
+            "Ring change: lose the share of key main at device-1; revoke yuri; this leaves no spare device");
   }
 
   @Test

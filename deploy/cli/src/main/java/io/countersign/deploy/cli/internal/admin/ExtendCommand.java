@@ -59,7 +59,7 @@ final class ExtendCommand implements Callable<Integer> {
         options,
         ring -> Changes.extend(ring, whose, until),
         "cards of "
-            + (whose.isEmpty() ? "all agents" : String.join(", ", whose))
+            + (whose.isEmpty() ? "all approvers" : String.join(", ", whose))
             + " are valid for "
             + Durations.text(validity));
   }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
       "Renew TLS certificates and approvers' cards.",
       "With --all, extend every card and TLS certificate of the ring, even after they"
           + " have expired.",
-      "With NAME, give one party a new TLS key and certificate. Without --certificate,"
+      "With NAME, give one member a new TLS key and certificate. Without --certificate,"
           + " the key is generated in that node's directory on this machine.",
       "Nodes apply the change without a restart.",
       ChangeOptions.EXITS
@@ -60,10 +60,10 @@ final class RenewCommand implements Callable<Integer> {
       names = "--stolen",
       description =
           "Refuse the previous key at once. Otherwise it is accepted until the next renewal, so"
-              + " that the party can still be sent the record.")
+              + " that the member can still be sent the record.")
   private boolean stolen;
 
-  @Parameters(paramLabel = "NAME", arity = "0..1", description = "The party that gets a new key.")
+  @Parameters(paramLabel = "NAME", arity = "0..1", description = "The member that gets a new key.")
   private @Nullable String name;
 
   @Override
@@ -81,7 +81,7 @@ final class RenewCommand implements Callable<Integer> {
   private void checkOptions() {
     if (all == (name != null)) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "give either --all, to extend everything, or the NAME of one party");
+          ExitCode.LOCAL, "give either --all, to extend everything, or the NAME of one member");
     }
     if (all && (stolen || certificate != null)) {
       throw new CommandFailure(

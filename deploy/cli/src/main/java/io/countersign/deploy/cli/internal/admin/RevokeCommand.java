@@ -27,14 +27,14 @@ final class RevokeCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ChangeOptions admin = new ChangeOptions();
 
-  @Parameters(paramLabel = "NAME", description = "The party or approver to revoke.")
+  @Parameters(paramLabel = "NAME", description = "The node, requester or approver to revoke.")
   private String name = "";
 
   @Option(
       names = "--lose-key",
       paramLabel = "KEY",
       split = ",",
-      description = "Revoke although this locked key can then never be opened again.")
+      description = "Revoke although this key can then never sign again.")
   private List<String> lost = new ArrayList<>();
 
   @Override

@@ -32,8 +32,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = {
-      "Back up devices and other parties, or restore them.",
-      "A record of the admin key names the copy and who can open it. Parties of this machine are then sealed, also while they run; for others, run 'backup seal' there. Without --custodians or --standby, a party's last copy is renewed.",
+      "Back up devices and other members, or restore them.",
+      "A record of the admin key names the copy and who can open it. Members of this machine are then sealed, also while they run; for others, run 'backup seal' there. Without --custodians or --standby, a member's last copy is renewed.",
       "Example: countersign backup --all --custodians ada,ben,safe.enrol --need 2 -o /media/usb",
       ChangeOptions.EXITS
     },
@@ -48,7 +48,7 @@ public final class BackupCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "A device, another node, or a requester.")
   private List<String> names = new ArrayList<>();
 
-  @Option(names = "--all", description = "All parties of the ring, except satellites.")
+  @Option(names = "--all", description = "All members of the ring, except satellites.")
   private boolean all;
 
   @Option(
@@ -107,10 +107,10 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (names.isEmpty() != all) {
-      throw new CommandFailure(ExitCode.LOCAL, "name the parties to back up, or give --all");
+      throw new CommandFailure(ExitCode.LOCAL, "name the members to back up, or give --all");
     }
     if (names.contains("restore")) {
-      Console.say("'restore' is taken as the name of a party; to restore, name the backup files");
+      Console.say("'restore' is taken as the name of a member; to restore, name the backup files");
     }
     BackupPlan plan = new BackupPlan(names, custodians, need, standby, hot);
     BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Give your piece of a backup's key to a replacement.",
       "Have the person who restores read the request's words to you. Enough pieces give their machine all that the backup holds. Only that machine can read the answer.",
-      "Exit codes: 0 written; 1 local error; 3 other words, a revoked party, or not a custodian; 6 damaged."
+      "Exit codes: 0 written; 1 local error; 3 other words, a revoked member, or not a custodian; 6 damaged."
     },
     mixinStandardHelpOptions = true)
 final class ReleaseCommand implements Callable<Integer> {

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = {
-      "Restore devices and other parties from their backups.",
+      "Restore devices and other members from their backups.",
       "Give the cards of the custodians who are present. Without cards, it writes a request that they answer with 'backup release'; then repeat it with their answers. A restored device signs no documents until the ring's record lists the restore. In a running local ring this command has that record signed; elsewhere, start the node and run 'backup restore confirm'.",
       "Shares are then refreshed, which outdates the other devices' backups: take new ones. While enough devices work, 'device replace' needs no backup.",
       "Example: countersign backup restore amber-*.backup --card ada.card --card ben.card",
@@ -52,7 +52,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Mixin private Custodians custodians = new Custodians();
   @Mixin private RestoreRecordOptions record = new RestoreRecordOptions();
 
-  @Parameters(paramLabel = "FILE", description = "A backup; at most one for each party.")
+  @Parameters(paramLabel = "FILE", description = "A backup; at most one for each member.")
   private List<Path> paths = new ArrayList<>();
 
   @Option(
@@ -61,7 +61,7 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "A custodian's answer to the request. Repeat it for each.")
   private List<Path> answers = new ArrayList<>();
 
-  @Option(names = "--replace", description = "Move the party's damaged directory aside.")
+  @Option(names = "--replace", description = "Move the member's damaged directory aside.")
   private boolean replace;
 
   @Option(

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "seal",
     description = {
-      "Write the backup of a party of this machine.",
-      "The party's records must list the copy: see 'countersign backup'. It needs no requester and no card, and can be repeated, for example every night.",
+      "Write the backup of a member of this machine.",
+      "The member's records must list the copy: see 'countersign backup'. It needs no requester and no card, and can be repeated, for example every night.",
       "Exit codes: 0 written; 1 local error; 3 no such copy, or a stale one; 6 damaged share or log."
     },
     mixinStandardHelpOptions = true)
@@ -38,7 +38,7 @@ final class SealCommand implements Callable<Integer> {
   @Option(
       names = "--copy",
       paramLabel = "ID",
-      description = "The copy in the record (default: the party's latest).")
+      description = "The copy in the record (default: the member's latest).")
   private String copy = "";
 
   @Option(

@@ -103,9 +103,7 @@ final class CaSigning {
       Console.say(request + " is " + status.state() + ": " + status.reason());
       return;
     }
-    String state =
-        status.canSucceed() ? " is accepted and waits: " : " cannot be signed at present: ";
-    Console.say(request + state + status.missing());
+    Console.say(request + (status.canSucceed() ? " stays open" : " cannot be signed at present"));
     String when = status.canSucceed() ? "later" : "once that is put right";
     Console.say(
         pending

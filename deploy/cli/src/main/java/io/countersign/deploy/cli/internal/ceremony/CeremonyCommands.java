@@ -64,7 +64,7 @@ public final class CeremonyCommands {
       description = {
         "Check a ring file and print the ceremony's steps.",
         "Every problem in the file is reported. With --output, the command also writes the"
-            + " plan that all parties of the ceremony share."
+            + " plan that all participants of the ceremony share."
       },
       mixinStandardHelpOptions = true)
   int plan(
@@ -93,12 +93,13 @@ public final class CeremonyCommands {
       mixinStandardHelpOptions = true)
   int table(
       @Mixin HomeOptions place,
-      @Parameters(paramLabel = "PLAN", description = "The plan that all parties share.") Path file,
+      @Parameters(paramLabel = "PLAN", description = "The plan that all participants share.")
+          Path file,
       @Option(
               names = "--listen",
               required = true,
               paramLabel = "HOST:PORT",
-              description = "Address on which the relay accepts parties.")
+              description = "Address on which the relay accepts participants.")
           String listen,
       @Mixin CardOptions card,
       @Option(names = "--non-interactive", description = "Never prompt for the card's PIN.")
@@ -121,7 +122,7 @@ public final class CeremonyCommands {
                 roster -> Console.say("the roster is " + String.join(" ", roster.words())),
                 Console::say,
                 clock)) {
-      Console.say("Each party runs, on its own machine:");
+      Console.say("Each participant runs, on its own machine:");
       RoomScript.joinCommands(plan, Shell.quote(reachable(at, run.port())))
           .forEach(line -> Console.say("  " + line));
       fault = run.await(new CompletableFuture<>());
@@ -168,9 +169,9 @@ public final class CeremonyCommands {
       name = "abort",
       description = {
         "Abort a ceremony.",
-        "If the relay is on this machine, every party that receives the abort destroys what"
+        "If the relay is on this machine, every participant that receives the abort destroys what"
             + " it generated.",
-        "If the relay is elsewhere, the command cleans up after parties that are already"
+        "If the relay is elsewhere, the command cleans up after participants that are already"
             + " installed, and they stay installed. A device that was to receive additional keys"
             + " leaves that ceremony, and without its confirmation the ring does not get the keys."
       },
@@ -181,7 +182,8 @@ public final class CeremonyCommands {
               names = "--reason",
               paramLabel = "TEXT",
               defaultValue = "its person ended it",
-              description = "The reason, which is sent to all parties and kept in the transcript.")
+              description =
+                  "The reason, which is sent to all participants and kept in the transcript.")
           String reason)
       throws IOException, InterruptedException {
     CeremonyFolder folder = Ceremonies.begun(options.home(), options.ring());
@@ -191,7 +193,7 @@ public final class CeremonyCommands {
             ? "the ceremony of ring " + options.ring() + " is aborted"
             : "the ceremony continues, because its relay is not running here: abort it there, or"
                 + " start the relay again with 'countersign ring ceremony table', which then notifies"
-                + " all parties");
+                + " all participants");
     return ExitCode.DONE.code();
   }
 

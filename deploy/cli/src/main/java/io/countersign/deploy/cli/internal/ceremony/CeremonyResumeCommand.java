@@ -21,10 +21,10 @@ import picocli.CommandLine.Option;
     name = "resume",
     description = {
       "Resume an interrupted ceremony on this machine.",
-      "All parties must be on this machine. Repeating the original command has the same"
-          + " effect. Between machines, each party repeats its own command.",
+      "All participants must be on this machine. Repeating the original command has the same"
+          + " effect. Between machines, each participant repeats its own command.",
       "Exit codes: 0 completed; 1 no ceremony is under way; 3 a person stopped it; 6 a"
-          + " party violated the protocol."
+          + " participant violated the protocol."
     },
     mixinStandardHelpOptions = true)
 final class CeremonyResumeCommand implements Callable<Integer> {

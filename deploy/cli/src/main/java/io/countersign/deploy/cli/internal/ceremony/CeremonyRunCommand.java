@@ -22,12 +22,12 @@ import picocli.CommandLine.Parameters;
     name = "run",
     description = {
       "Run a whole ceremony on this machine.",
-      "The relay and the parties run in separate processes. After an interruption, run"
+      "The relay and the participants run in separate processes. After an interruption, run"
           + " the same command to resume. Then start the ring with 'countersign up --home DIR"
           + " --ring NAME'. If the file names a temporary administrator, give their --card.",
       "Example: countersign ring ceremony run ring.conf --home DIR --card ada.card",
       "Exit codes: 0 the ring was created; 1 usage or local error; 3 a person stopped it;"
-          + " 6 a party violated the protocol and is named."
+          + " 6 a participant violated the protocol and is named."
     },
     mixinStandardHelpOptions = true)
 final class CeremonyRunCommand implements Callable<Integer> {
@@ -41,7 +41,7 @@ final class CeremonyRunCommand implements Callable<Integer> {
   @Option(
       names = "--apart",
       description =
-          "Use one process per party, instead of one for the devices and one for the rest.")
+          "Use one process per participant, instead of one for the devices and one for the rest.")
   private boolean apart;
 
   @Option(

@@ -49,7 +49,7 @@ final class CeremonyVerifyCommand implements Callable<Integer> {
       paramLabel = "PLAN",
       description =
           "Require the transcript to match this plan or ring file. To confirm whose"
-              + " keys it holds, also compare the record hash that all parties saw.")
+              + " keys it holds, also compare the record hash that all participants saw.")
   private Optional<Path> plan = Optional.empty();
 
   @Option(

@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
     name = "join",
     description = {
       "Take part in a ceremony, or join a running ring as a device.",
-      "In a ceremony, the command generates the party's keys here, shows the roster's fingerprint for"
+      "In a ceremony, the command generates the participant's keys here, shows the roster's fingerprint for"
           + " confirmation, and runs until the ring is created. After an interruption, run the"
           + " same command to resume.",
       "Where the Debian package is installed, 'sudo countersign ring join' installs a node as the"
@@ -60,8 +60,8 @@ import picocli.CommandLine.Parameters;
       "Example: countersign ring join --plan HASH --seat amber --table 192.0.2.7:7400",
       "Example: countersign ring join --device garnet --address host7.example.org:7100",
       "Example: countersign ring join garnet.welcome --fingerprint HEX",
-      "Exit codes: 0 the party is installed; 1 usage or local error; 3 a person stopped"
-          + " the ceremony; 6 a party violated the protocol and is named, or the welcome file is damaged or"
+      "Exit codes: 0 the participant is installed; 1 usage or local error; 3 a person stopped"
+          + " the ceremony; 6 a participant violated the protocol and is named, or the welcome file is damaged or"
           + " of another ring."
     },
     mixinStandardHelpOptions = true)
@@ -99,7 +99,7 @@ public final class JoinCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description =
-          "The party to act as. Several parties, separated by commas, share this process.")
+          "The participant to act as. Several participants, separated by commas, share this process.")
   private List<String> names = List.of();
 
   @Option(

@@ -35,6 +35,12 @@ public final class RefuseCommand implements Callable<Integer> {
       description = "The reason, at most 256 characters.")
   private String reason = "";
 
+  @SuppressWarnings("UnusedVariable") // A refusal never asks, but scripts pass what approve takes.
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Accepted as for 'approve'. A refusal never asks for confirmation.")
+  private boolean yes;
+
   @Override
   public Integer call() throws InterruptedException {
     return Decisions.dissent(options, behalf, request, Dissent.REFUSE, reason);

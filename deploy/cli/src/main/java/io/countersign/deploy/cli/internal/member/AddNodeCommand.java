@@ -48,7 +48,7 @@ public final class AddNodeCommand implements Callable<Integer> {
       names = "--role",
       paramLabel = "ROLE",
       description =
-          "With --local: coordinator, agents, heartbeat, satellite, service or message-server.")
+          "With --local: coordinator, agents (an approvers' node), heartbeat, satellite, service or message-server.")
   private String role = "";
 
   @Option(

@@ -11,7 +11,7 @@ final class HandoverOptions {
   @Option(
       names = "--local",
       description =
-          "Generate the keys and install the party on this machine, for a local ring. Give its NAME"
+          "Generate the keys and install the member on this machine, for a local ring. Give its NAME"
               + " instead of a file.")
   private boolean local;
 

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "install",
     description = {
-      "Install or update parties from a welcome file.",
-      "It completes the directory of each party from 'node new' that the ring now lists. Parties"
+      "Install or update members from a welcome file.",
+      "It completes the directory of each member from 'node new' that the ring now lists. Members"
           + " that are already here get the records that they lack, and requesters the"
           + " coordinators' addresses.",
       "Example: countersign node install beat-4.welcome --fingerprint HEX",
@@ -100,7 +100,7 @@ public final class InstallCommand implements Callable<Integer> {
           "updated to record %s: %s. Restart the nodes among them, except heartbeat sources and satellites"
               .formatted(ring.sequence(), String.join(", ", updated)));
     } else if (installed.isEmpty()) {
-      Console.say("nothing was changed: the parties here already have record " + ring.sequence());
+      Console.say("nothing was changed: the members here already have record " + ring.sequence());
     }
     if (options.json()) {
       Console.json(

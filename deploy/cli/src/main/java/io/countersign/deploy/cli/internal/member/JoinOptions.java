@@ -16,7 +16,7 @@ public final class JoinOptions {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "The welcome file for the party (default: NAME.welcome).")
+      description = "The welcome file for the member (default: NAME.welcome).")
   private String output = "";
 
   @Option(

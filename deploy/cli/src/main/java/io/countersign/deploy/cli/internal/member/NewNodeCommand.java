@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "new",
     description = {
-      "Generate a new party's keys and its join request.",
-      "Run it on the party's own machine. The keys stay there. Give the join request to an"
+      "Generate a new member's keys and its join request.",
+      "Run it on the member's own machine. The keys stay there. Give the join request to an"
           + " administrator, and read its words to them. Repeating the command keeps the keys.",
       "Example: countersign node new beat-4 --role heartbeat --address host4.example.org:7400",
       "Exit codes: 0 done; 1 usage or local error."
@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 public final class NewNodeCommand implements Callable<Integer> {
   @Mixin private HomeOptions options = new HomeOptions();
 
-  @Parameters(paramLabel = "NAME", description = "The party's name in the ring.")
+  @Parameters(paramLabel = "NAME", description = "The member's name in the ring.")
   private String name = "";
 
   @Option(
@@ -44,7 +44,7 @@ public final class NewNodeCommand implements Callable<Integer> {
       required = true,
       paramLabel = "ROLE",
       description =
-          "requester, coordinator, agents, heartbeat, satellite, service or message-server.")
+          "requester, coordinator, agents (an approvers' node), heartbeat, satellite, service or message-server.")
   private String role = "";
 
   @Option(

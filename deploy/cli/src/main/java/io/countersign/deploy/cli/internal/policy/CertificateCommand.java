@@ -33,7 +33,7 @@ public final class CertificateCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "An approver or party that is not revoked.")
+      description = "An approver, node or requester that is not revoked.")
   private String name = "";
 
   @Option(

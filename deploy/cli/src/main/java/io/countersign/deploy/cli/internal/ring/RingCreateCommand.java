@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     name = "create",
     description = {
       "Create a local ring without starting it.",
-      "The keys come from a ceremony with all parties on this machine, whose transcript"
+      "The keys come from a ceremony with all participants on this machine, whose transcript"
           + " is kept under 'ceremonies'. An interrupted run leaves no ring."
     },
     mixinStandardHelpOptions = true)

@@ -112,7 +112,7 @@ class JoinTest {
     Files.writeString(again, "\ufeff" + Files.readString(again).replaceAll(".{72}", "$0\r\n "));
     assertThat(read(again)).as("repeated, and wrapped by a mail program").isEqualTo(opal);
     String fingerprint = "--fingerprint=" + ring.genesis().hex();
-    assertThatThrownBy(() -> join(welcome(), fingerprint)).hasMessageContaining("lists no party");
+    assertThatThrownBy(() -> join(welcome(), fingerprint)).hasMessageContaining("lists no member");
 
     add(opal);
     assertThatThrownBy(() -> join(welcome(), "--fingerprint=" + "0".repeat(64)))
