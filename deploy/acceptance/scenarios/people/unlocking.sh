@@ -9,7 +9,7 @@ says 1 'nothing to unlock' cs key unlock swa
 yields nightly
 
 id=$(ask key refresh swa)
-says 0 'also unlocks the share of key swa' at ada approve "$id" --yes
+says 0 'also unlocks the share of the admin key swa' at ada approve "$id" --yes
 reboot_nodes amber basalt
 soon 0 'ada must approve again, to unlock amber, basalt' cs status --all
 approve "$id" dee ada
