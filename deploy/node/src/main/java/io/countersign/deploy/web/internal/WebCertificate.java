@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,6 +39,9 @@ public final class WebCertificate implements Supplier<SSLContext> {
   /** The file that holds a generated certificate, for clients to trust. */
   public static final String GENERATED = "tls.pem";
 
+  /** The file that holds its key. */
+  public static final String KEY_STORE = "tls.p12";
+
   static final Duration REREAD = Duration.ofSeconds(10);
 
   /** Some browsers refuse a longer validity. */
@@ -50,6 +54,12 @@ public final class WebCertificate implements Supplier<SSLContext> {
   @FunctionalInterface
   private interface Source {
     KeyStore.PrivateKeyEntry read() throws IOException, GeneralSecurityException;
+  }
+
+  /** The same from files that a passphrase protects. */
+  @FunctionalInterface
+  private interface Protected {
+    KeyStore.PrivateKeyEntry read(char[] passphrase) throws IOException, GeneralSecurityException;
   }
 
   private final Source source;
@@ -78,16 +88,39 @@ public final class WebCertificate implements Supplier<SSLContext> {
   /** Uses a self-signed certificate in a directory, which it creates and renews as needed. */
   public static WebCertificate generated(Path folder, String host, Path passphraseFile, Clock clock)
       throws IOException {
+    return own(
+        passphrase -> selfSigned(folder, host, passphrase, clock.instant()), passphraseFile, clock);
+  }
+
+  /**
+   * The same for programs, which are given the certificate once: see {@link LastingCertificate}.
+   */
+  public static WebCertificate lasting(Path folder, String host, Path passphraseFile, Clock clock)
+      throws IOException {
+    return own(
+        passphrase -> new LastingCertificate(folder, host, passphrase, clock.instant()).read(),
+        passphraseFile,
+        clock);
+  }
+
+  private static WebCertificate own(Protected files, Path passphraseFile, Clock clock)
+      throws IOException {
     return new WebCertificate(
         () -> {
           char[] passphrase = Secrets.chars(passphraseFile);
           try {
-            return selfSigned(folder, host, passphrase, clock.instant());
+            return files.read(passphrase);
           } finally {
             Arrays.fill(passphrase, '\0');
           }
         },
         clock);
+  }
+
+  /** Returns the end of the certificate in use. */
+  public synchronized Instant end() {
+    SSLContext unused = get();
+    return ((X509Certificate) chain.get(0)).getNotAfter().toInstant();
   }
 
   @Override
@@ -135,14 +168,14 @@ public final class WebCertificate implements Supplier<SSLContext> {
     }
   }
 
-  private static Instant end(KeyStore.PrivateKeyEntry entry) {
+  static Instant end(KeyStore.PrivateKeyEntry entry) {
     return ((X509Certificate) entry.getCertificate()).getNotAfter().toInstant();
   }
 
   private static KeyStore.PrivateKeyEntry selfSigned(
       Path folder, String host, char[] passphrase, Instant now)
       throws IOException, GeneralSecurityException {
-    Path keystore = folder.resolve("tls.p12");
+    Path keystore = folder.resolve(KEY_STORE);
     if (Files.exists(keystore) && Files.exists(folder.resolve(GENERATED))) {
       KeyStore.PrivateKeyEntry stored = entry(keystore, passphrase);
       String subject =
@@ -159,19 +192,24 @@ public final class WebCertificate implements Supplier<SSLContext> {
             VALIDITY,
             List.of(host),
             Optional.empty());
-    StringWriter pem = new StringWriter();
-    try (JcaPEMWriter writer = new JcaPEMWriter(pem)) {
-      writer.writeObject(made.certificate());
-    }
     // The certificate's file comes last, so that a crash leaves no pair that does not match.
     Files.deleteIfExists(folder.resolve(GENERATED));
     DurableFiles.replace(keystore, made.keystore().toByteArray());
-    DurableFiles.replace(
-        folder.resolve(GENERATED), pem.toString().getBytes(StandardCharsets.US_ASCII));
+    DurableFiles.replace(folder.resolve(GENERATED), pem(List.of(made.certificate())));
     return entry(keystore, passphrase);
   }
 
-  private static KeyStore.PrivateKeyEntry entry(Path keystore, char[] passphrase)
+  static byte[] pem(List<? extends Certificate> certificates) throws IOException {
+    StringWriter text = new StringWriter();
+    try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
+      for (Certificate certificate : certificates) {
+        writer.writeObject(certificate);
+      }
+    }
+    return text.toString().getBytes(StandardCharsets.US_ASCII);
+  }
+
+  static KeyStore.PrivateKeyEntry entry(Path keystore, char[] passphrase)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     try (InputStream in = Files.newInputStream(keystore)) {

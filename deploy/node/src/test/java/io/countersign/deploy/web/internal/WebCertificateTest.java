@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.tls.SelfSigned;
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -95,6 +97,26 @@ class WebCertificateTest {
     assertThat(moved).isNotEqualTo(first).isEqualTo(generated("[::1]"));
     now = now.plus(Duration.ofDays(395));
     assertThat(generated("[::1]")).isNotEqualTo(moved);
+  }
+
+  @Test
+  void aLastingCertificateIsAnnouncedBeforeItTakesOverAndThenStays() throws IOException {
+    DurableFiles.create(file("passphrase"), "a long passphrase".getBytes(StandardCharsets.UTF_8));
+    String released = generated("[::1]");
+    Path trusted = file(WebCertificate.GENERATED);
+    WebCertificate tls = WebCertificate.lasting(folder, "[::1]", file("passphrase"), clock);
+    Instant firstEnd = tls.end();
+    String both = Files.readString(trusted);
+    assertThat(both).startsWith(released).isNotEqualTo(released);
+
+    now = now.plus(Duration.ofDays(395));
+    assertThat(tls.end()).isEqualTo(firstEnd);
+    now = now.plus(Duration.ofDays(3));
+    Instant secondEnd = tls.end();
+    assertThat(secondEnd).isAfter(now);
+    now = now.plus(Duration.ofDays(3650));
+    assertThat(tls.end()).isEqualTo(secondEnd);
+    assertThat(released + Files.readString(trusted)).isEqualTo(both);
   }
 
   private String generated(String host) throws IOException {
