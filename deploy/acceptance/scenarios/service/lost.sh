@@ -21,6 +21,8 @@ gets_a_process() {
 must cs node add $node --local --role service --domain shared --key main --yes
 gets_a_process
 unseals
+says 0 'may lack keys of an earlier' cs service status --node $node
+mkdir -p "$nodes/$node/service/earlier-stores/former"
 opens local:demo "$work/shared.jwe"
 encrypts local:demo second.jwe
 [ "$(header second.jwe kid)" = "$(header "$work/shared.jwe" kid)" ] || fail "the label went back to $(header second.jwe kid)"
@@ -58,8 +60,10 @@ for output in fourth.jwe second.jwe; do opens local:demo $output; done
 call local:demo decrypt billing archive invoice imported.jwe 422
 shows '.code == "key-missing"'
 says 0 '^invoices  *4  *current' cs service key list --node $node
+says 0 'lacks 1 key that data has named' cs service status --node $node
+must cs backup restore usb/* --store-only "$(grep -o "store-only [^']*" said | cut -d' ' -f2)" "${cards[@]}"
 
-# The root key rotates. The store that is rescued below is still under the retired one.
+# The root key rotates. That unsealing merges the backup. The store that is rescued below is still under the retired one.
 must cs service key rotate-root --domain shared --yes
 says 3 'nothing was rotated' cs service key rotate-root --domain shared --yes
 says 0 'root key of domain shared: its rotation is unfinished' cs status
@@ -67,8 +71,9 @@ eventually health '.state == "sealed"'
 unseals
 encrypts local:demo fifth.jwe
 [[ $(header fifth.jwe kid) == invoices:5-* ]] || fail "new data is still under $(header fifth.jwe kid)"
-says 0 'before version 2 are retired' cs service key rotate-root --domain shared --finish --yes
-opens local:demo fourth.jwe
+says 3 'may lose data of domain shared' cs service key rotate-root --domain shared --finish --yes
+says 0 'before version 2 are retired' cs service key rotate-root --domain shared --finish --lose-data shared --yes
+for output in imported.jwe fourth.jwe; do opens local:demo $output; done
 
 # Data of the lost store that nobody has read since opens as the error advises.
 call local:demo decrypt billing archive backup unread.jwe 422

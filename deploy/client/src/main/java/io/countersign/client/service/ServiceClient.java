@@ -110,8 +110,9 @@ public final class ServiceClient implements AutoCloseable {
   }
 
   /**
-   * Performs one operation on 1 to 250 items in one call, of at most 2 MiB in base64. Returns the
-   * results in order. If an item fails, the call does, and the message names its index.
+   * Performs one operation on 1 to 250 items in one call, of at most 2 MiB in base64, or 4 MiB if
+   * they are protected already. Returns the results in order. If an item fails, the call does, and
+   * the message names its index.
    */
   public List<byte[]> performAll(Sentence sentence, List<Item> items) throws InterruptedException {
     require(sentence, /* verifies= */ false);

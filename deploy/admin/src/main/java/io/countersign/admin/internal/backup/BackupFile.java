@@ -190,8 +190,10 @@ record BackupFile(
     if (!formerKeys && !signer.serial().equals(ring.party(header.party()).orElseThrow().serial())) {
       throw new AdminException(
           Reason.REFUSED,
-          "%s is stale or forged, because a former identity key of %s signed it: use a newer backup%s"
-              .formatted(path, header.party(), StoreRescue.advice(ring, header.party())));
+          (StoreRescue.isService(ring, header.party())
+                  ? "%s cannot bring back %s, which has a new identity key since. Keep the file: it may have data keys that the service lacks, and 'countersign backup restore --store-only DIR' gives them, with the DIR that 'countersign service status' names"
+                  : "%s is stale or forged, because a former identity key of %s signed it: use a newer backup")
+              .formatted(path, header.party()));
     }
     try {
       signedHeader.verify("ES256", signer.serial(), signer::verify, "backup");

@@ -115,6 +115,9 @@ final class Restorer {
         Ticket ticket = Ticket.fresh(file.header());
         PrivateFiles.create(staged.resolve(Ticket.FILE), ticket.text() + "\n");
         prepare(Parties.config(staged, party), party, ticket);
+        if (party.role() == Role.SERVICE) {
+          StoreRescue.carryOver(Parties.place(folder, party), staged, ticket.copy(), listener);
+        }
         syncDirectories(staged);
         install(staged, party, workspace);
         tickets.add(ticket);

@@ -15,7 +15,7 @@ import java.util.List;
 
 /** The file of {@code service do --batch}: a JSON array of items. An error never quotes it. */
 public final class BatchFile {
-  private static final int MAX_BYTES = 2 * 1024 * 1024;
+  private static final int MAX_BYTES = 4 * 1024 * 1024;
   private static final ObjectMapper JSON =
       new ObjectMapper()
           .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
@@ -41,7 +41,7 @@ public final class BatchFile {
   public static BatchFile read(InputStream in) throws IOException {
     byte[] text = in.readNBytes(MAX_BYTES + 1);
     if (text.length > MAX_BYTES) {
-      throw new IOException("the batch has more than 2 MiB: split it");
+      throw new IOException("the batch has more than 4 MiB: split it");
     }
     try {
       return new BatchFile(JSON.readTree(text));

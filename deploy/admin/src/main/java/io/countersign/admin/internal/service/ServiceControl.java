@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.client.Outcome;
 import io.countersign.client.internal.Deadline;
+import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.service.internal.admin.Calls;
 import io.countersign.service.internal.audit.Audit;
@@ -27,7 +28,8 @@ public final class ServiceControl {
       Status service,
       Audit.Trail audit,
       List<EngineStatus> engines,
-      CriticalSettings.Report dualControl) {}
+      CriticalSettings.Report dualControl,
+      List<Finding> findings) {}
 
   /** The end of a wait for a state, with the last status. */
   public record Result(Outcome outcome, Status status) {}
@@ -42,10 +44,15 @@ public final class ServiceControl {
         sealed || !state.may().contains("engines")
             ? List.of()
             : service.get("engines", Calls.Engines.class).engines();
-    return new Report(status, state.audit(), engines, dualControl(service, state));
+    return new Report(
+        status,
+        state.audit(),
+        engines,
+        dualControl(service, state),
+        ServiceHealth.findings(service, state));
   }
 
-  static CriticalSettings.Report dualControl(OperatorClient service, Calls.State state)
+  private static CriticalSettings.Report dualControl(OperatorClient service, Calls.State state)
       throws InterruptedException {
     if (state.service().policy() != 0 && state.may().contains("dual-control")) {
       return service.get("dual-control", CriticalSettings.Report.class);

@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
@@ -12,24 +13,26 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.service.internal.admin.Calls;
-import io.countersign.service.internal.logon.CriticalSettings;
+import io.countersign.service.internal.assessment.ServiceAssessment;
 import io.countersign.service.internal.node.Status;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The health of the crypto services of this machine, whose certificates are at hand. */
 public final class ServiceHealth {
   private ServiceHealth() {}
 
-  /** Returns a ring's diagnosis with a further part for each such service. */
+  /** Returns a ring's diagnosis with a further part for each finding. */
   public static Diagnosis addedTo(Diagnosis found, RingFolder ring) throws InterruptedException {
     List<Diagnosis> parts = new ArrayList<>(found.parts());
-    for (String node : services(ring)) {
-      parts.add(of(ring, node));
-      parts.addAll(dualControl(ring, node));
+    for (Finding one : findings(ring)) {
+      Verdict verdict = one.state().isFault() ? Verdict.WRONG : Verdict.NOTE;
+      parts.add(new Diagnosis(one.subject(), verdict, one.sentence(), List.of()));
     }
     Verdict worst =
         parts.stream().map(Diagnosis::verdict).max(Comparator.naturalOrder()).orElseThrow();
@@ -40,75 +43,123 @@ public final class ServiceHealth {
   public static List<Finding> findings(RingFolder ring) throws InterruptedException {
     List<Finding> found = new ArrayList<>();
     for (String node : services(ring)) {
-      Diagnosis health = of(ring, node);
-      if (health.verdict() != Verdict.GOOD) {
-        Finding.State state =
-            health.verdict() == Verdict.NOTE ? Finding.State.ADVICE : Finding.State.NEEDS_STEP;
-        found.add(Finding.of("service-not-ready", health.subject(), state, health.text()));
+      try {
+        OperatorClient service = ServiceLocator.named(node).connect(ring);
+        found.addAll(findings(service, service.get("state", Calls.State.class)));
+      } catch (AdminException | ConfigException | IOException e) {
+        found.add(unanswered(ring, node, e));
       }
     }
     return found;
   }
 
+  /** An earlier release only has a reason. */
+  static List<Finding> findings(OperatorClient service, Calls.State state)
+      throws InterruptedException {
+    if (state.may().contains("findings")) {
+      return service.get("findings", Calls.Findings.class).findings();
+    }
+    return ofReason(state.service());
+  }
+
+  private static List<Finding> ofReason(Status status) {
+    return status.reason().isEmpty()
+        ? List.of()
+        : List.of(
+            Finding.of(
+                status.ready() ? "service-warning" : "service-not-ready",
+                ServiceAssessment.subject(status.node()),
+                status.ready() ? Finding.State.ADVICE : Finding.State.NEEDS_STEP,
+                status.reason()));
+  }
+
+  /**
+   * Asks a service why the root keys before a version should not be retired yet.
+   *
+   * @param trust the certificate or CA of a service on another machine
+   */
+  public static List<Finding> beforeFinish(
+      RingFolder ring, String node, @Nullable Path trust, int rootVersion)
+      throws InterruptedException {
+    String subject = ServiceAssessment.subject(node);
+    Calls.Findings answer;
+    try {
+      OperatorClient service =
+          new ServiceLocator(node, null, ring.nodeNames().contains(node) ? null : trust)
+              .connect(ring);
+      if (!service.get("state", Calls.State.class).may().contains("findings")) {
+        return List.of(
+            Finding.of(
+                "service-unknown",
+                subject,
+                Finding.State.UNKNOWN,
+                "runs an earlier release, which cannot tell",
+                Step.byHand("update it")));
+      }
+      answer = service.get("findings", Calls.Findings.class);
+    } catch (AdminException | ConfigException | IOException e) {
+      return List.of(unanswered(ring, node, e));
+    }
+    boolean behind = answer.rootVersion() != 0 && answer.rootVersion() < rootVersion;
+    return behind
+        ? List.of(
+            Finding.of(
+                "service-sealed",
+                subject,
+                Finding.State.NEEDS_STEP,
+                "its store is still under an earlier root key",
+                ServiceAssessment.unseal(node)))
+        : answer.beforeFinish();
+  }
+
+  private static Finding unanswered(RingFolder ring, String node, Exception failure)
+      throws InterruptedException {
+    String subject = ServiceAssessment.subject(node);
+    if (failure instanceof AdminException refusal
+        && refusal.reason() == AdminException.Reason.REMOTE) {
+      return Finding.of(
+          "service-down",
+          subject,
+          Finding.State.NEEDS_STEP,
+          "does not answer",
+          Step.byHand("start its node").at(node),
+          ServiceAssessment.unseal(node));
+    }
+    // Without its audit log, a service answers nothing but its health.
+    return health(ring, node)
+        .filter(status -> !status.ready())
+        .map(status -> ofReason(status).get(0))
+        .orElse(
+            Finding.of(
+                "service-unknown",
+                subject,
+                Finding.State.UNKNOWN,
+                "was not checked: " + Causes.of(failure)));
+  }
+
+  private static Optional<Status> health(RingFolder ring, String node) throws InterruptedException {
+    try {
+      return Optional.of(ServiceLocator.named(node).connect(ring).health());
+    } catch (AdminException | ConfigException | IOException asBefore) {
+      return Optional.empty();
+    }
+  }
+
   private static List<String> services(RingFolder ring) {
-    if (!ring.hasRequester()) {
+    List<String> here =
+        ring.nodeNames().stream()
+            .filter(name -> ring.node(name).role().equals(Optional.of(Role.SERVICE)))
+            .toList();
+    if (here.isEmpty() || !ring.hasRequester()) {
       return List.of();
     }
     try (Session session = Session.uncached(ring, Listener.SILENT)) {
       return session.ring().inForce(Role.SERVICE).stream()
           .map(Ring.Party::name)
-          .filter(ring.nodeNames()::contains)
+          .filter(here::contains)
           .toList();
     } catch (RuntimeException reportedForTheRequester) {
       return List.of();
     }
-  }
-
-  private static Diagnosis of(RingFolder ring, String node) throws InterruptedException {
-    try {
-      Status status = ServiceLocator.named(node).connect(ring).health();
-      return status.reason().isEmpty()
-          ? finding(node, Verdict.GOOD, "serves applications")
-          : finding(node, status.ready() ? Verdict.NOTE : Verdict.WRONG, status.reason());
-    } catch (AdminException | ConfigException | IOException e) {
-      return finding(node, Verdict.AWAY, Causes.of(e));
-    }
-  }
-
-  private static List<Diagnosis> dualControl(RingFolder ring, String node)
-      throws InterruptedException {
-    String subject = node + ", dual control";
-    CriticalSettings.Report report;
-    try {
-      OperatorClient service = ServiceLocator.named(node).connect(ring);
-      report = ServiceControl.dualControl(service, service.get("state", Calls.State.class));
-    } catch (AdminException | ConfigException | IOException e) {
-      return List.of(finding(subject, Verdict.NOTE, "not checked: " + Causes.of(e)));
-    }
-    List<Diagnosis> found = new ArrayList<>();
-    report.problems().forEach(problem -> found.add(finding(subject, Verdict.WRONG, problem)));
-    if (!report.uncontrolled().isEmpty()) {
-      String names =
-          report.uncontrolled().stream()
-              .map(line -> line.split(" = ", 2)[0])
-              .collect(Collectors.joining(", "));
-      found.add(
-          finding(
-              subject,
-              Verdict.NOTE,
-              "not yet for " + names + ": see 'countersign service status'"));
-    }
-    if (!report.singleFactor().isEmpty()) {
-      found.add(
-          finding(
-              subject,
-              Verdict.NOTE,
-              "no second factor for " + String.join(", ", report.singleFactor())));
-    }
-    return found;
-  }
-
-  private static Diagnosis finding(String node, Verdict verdict, String text) {
-    return new Diagnosis("crypto service " + node, verdict, text, List.of());
   }
 }

@@ -63,7 +63,7 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
     Optional<Octets> old = inForce(updater, current);
     if (old.isPresent()) {
       texts.put(current.policyHash(), old.get());
-      warnings.addAll(losses(old.get(), policy));
+      losses(old.get(), policy).forEach(loss -> updater.progress("WARNING: " + loss));
     }
     List<String> lines =
         new ArrayList<>(
@@ -78,7 +78,10 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
 
   private static List<String> losses(Octets old, Policy policy) {
     try {
-      return Consistency.losses(PolicyReader.parse(decoded(old)), policy);
+      Policy before = PolicyReader.parse(decoded(old));
+      List<String> losses = new ArrayList<>(Consistency.losses(before, policy));
+      losses.addAll(Consistency.retirements(before, policy));
+      return losses;
     } catch (ConfigException invalid) {
       return List.of(); // It must remain possible to replace an invalid policy.
     }

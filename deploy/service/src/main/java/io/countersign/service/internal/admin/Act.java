@@ -13,6 +13,7 @@ import java.util.Set;
 /** The calls of the operators' API, and the roles that may make them. */
 enum Act {
   STATE,
+  FINDINGS,
   KEYS,
   FIND_KEYS,
   ENGINES,
@@ -34,7 +35,7 @@ enum Act {
 
   Set<Role> roles() {
     return switch (this) {
-      case STATE, KEYS, FIND_KEYS, ENGINES, POLICY, DUAL_CONTROL, USAGE ->
+      case STATE, FINDINGS, KEYS, FIND_KEYS, ENGINES, POLICY, DUAL_CONTROL, USAGE ->
           EnumSet.allOf(Role.class);
       case AUDIT -> EnumSet.of(SECURITY_OFFICER, AUDITOR);
       case SEAL -> EnumSet.of(OPERATOR, ADMINISTRATOR, SECURITY_OFFICER);
@@ -46,7 +47,7 @@ enum Act {
 
   /** Any requester of the ring may ask for an unsealing, because its approvers decide. */
   boolean isOpenToRequesters() {
-    return this == STATE || this == DUAL_CONTROL || this == UNSEAL;
+    return this == STATE || this == FINDINGS || this == DUAL_CONTROL || this == UNSEAL;
   }
 
   String label() {

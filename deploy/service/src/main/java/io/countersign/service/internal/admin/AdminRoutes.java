@@ -8,6 +8,9 @@ import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.assessment.ServiceAssessment;
+import io.countersign.service.internal.assessment.ServiceFacts;
+import io.countersign.service.internal.assessment.StoreFacts;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.logon.Authenticator;
 import io.countersign.service.internal.node.LifeCycle;
@@ -82,11 +85,19 @@ public final class AdminRoutes {
   private List<WebRoute> controls() {
     return List.of(
         gate.get(Act.STATE, (by, call) -> state(by)),
+        gate.get(Act.FINDINGS, (by, call) -> findings(life.survey())),
         control(Act.UNSEAL, life::unseal),
         control(Act.SEAL, life::seal),
         control(Act.START, life::start),
         control(Act.STOP, life::stop),
         control(Act.QUIESCE, life::quiesce));
+  }
+
+  private static Calls.Findings findings(ServiceFacts facts) {
+    return new Calls.Findings(
+        ServiceAssessment.of(facts).findings(),
+        facts.store().keys().map(StoreFacts.Keys::rootVersion).orElse(0),
+        ServiceAssessment.beforeRetiringRoots(facts));
   }
 
   private WebRoute control(Act act, Consumer<String> control) {

@@ -1,5 +1,6 @@
 package io.countersign.service.internal.admin;
 
+import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.keys.EngineStatus;
 import io.countersign.service.internal.node.Status;
@@ -19,6 +20,12 @@ public final class Calls {
    */
   public record State(
       Status service, Audit.Trail audit, String caller, List<String> roles, List<String> may) {}
+
+  /**
+   * @param rootVersion the version of the root key that seals the store, or 0 if it is not known
+   * @param beforeFinish why the earlier root keys should not be retired yet
+   */
+  public record Findings(List<Finding> findings, int rootVersion, List<Finding> beforeFinish) {}
 
   /** One version of a label. */
   public record Key(

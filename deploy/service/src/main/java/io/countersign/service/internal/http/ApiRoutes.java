@@ -5,6 +5,7 @@ import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.assessment.ServiceAssessment;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.logon.Credentials;
 import io.countersign.service.internal.logon.Issued;
@@ -50,7 +51,13 @@ record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
         WebRoute.get("/v1/requests/", admitted("fetch", this::request)),
         WebRoute.get("/v1/keys", admitted("keys", this::keys)),
         WebRoute.get("/v1/health", call -> health()),
-        WebRoute.get("/v1/metrics", call -> metrics.render(service.status(), cachedKeys())),
+        WebRoute.get(
+            "/v1/metrics",
+            call ->
+                metrics.render(
+                    service.status(),
+                    ServiceAssessment.of(service.facts()).findings(),
+                    cachedKeys())),
         WebRoute.get("/v1/openapi.json", call -> description()));
   }
 

@@ -42,6 +42,9 @@ record DoRequest(Sentence sentence, Input input, List<Input> items) {
   /** Every context of this size fits into a query, so raw calls can open what JSON calls made. */
   private static final int MAX_CONTEXT_BYTES = 256;
 
+  /** More than such a context takes in JSON. */
+  static final int CONTEXT_ROOM = 2 * MAX_CONTEXT_BYTES;
+
   private static final int DEFAULT_WAIT_SECONDS = 10;
   private static final int MAX_WAIT_SECONDS = 60;
 
@@ -73,9 +76,13 @@ record DoRequest(Sentence sentence, Input input, List<Input> items) {
     return of(fields, items);
   }
 
+  boolean protects() {
+    return PROTECTING.contains(sentence.op());
+  }
+
   /** Refuses a JSON call that would encrypt, sign or authenticate a field that it lacks. */
   void requireData() {
-    if (!PROTECTING.contains(sentence.op())) {
+    if (!protects()) {
       return;
     }
     List<Input> inputs = items.isEmpty() ? List.of(input) : items;

@@ -50,13 +50,16 @@ import org.jspecify.annotations.Nullable;
  * before its audit entry is synced. No thread waits for that.
  */
 final class DoRoute implements DirectRoute {
-  /** Room for the JWE of 1 MiB, in base64. */
-  static final int MAX_JSON_BYTES = 2 * 1024 * 1024;
+  /** The limit of a call that encrypts, signs or authenticates. */
+  private static final int MAX_PROTECTING_BYTES = 2 * 1024 * 1024;
+
+  /** Room for the outputs of any such call, which have a header each and are in base64 twice. */
+  static final int MAX_JSON_BYTES = 2 * MAX_PROTECTING_BYTES;
 
   /** Every connection may hold a body of this size. Larger ones share a budget. */
   private static final int SMALL_BYTES = 16 * 1024;
 
-  private static final int BUDGET_BYTES = 16 * 1024 * 1024;
+  private static final int BUDGET_BYTES = 8 * MAX_JSON_BYTES;
   private static final int STREAMS = 8;
   private static final Duration BODY_TIME = Duration.ofSeconds(30);
 
@@ -164,6 +167,9 @@ final class DoRoute implements DirectRoute {
       entry.asked(asked);
       Call call = entry.call(service.policy(), session, asked.sentence());
       var unused = call.decision();
+      if (asked.protects() && body.length > MAX_PROTECTING_BYTES) {
+        throw tooLarge();
+      }
       if (call.policy().requiresData()) {
         asked.requireData();
       }
@@ -171,7 +177,7 @@ final class DoRoute implements DirectRoute {
         take(batches, 1);
         return CompletableFuture.supplyAsync(
                 () -> operations.performAll(call, asked.items()), threads.slow())
-            .thenApply(result -> outcome(result, Answers.json(result)));
+            .thenApply(result -> outcome(result, openable(asked, Answers.json(result))));
       }
       return run(
           call,
@@ -179,6 +185,17 @@ final class DoRoute implements DirectRoute {
             Result result = operations.perform(call, asked.input());
             return outcome(result, Answers.json(result));
           });
+    }
+
+    /** Refuses a batch whose ciphertexts would not fit into one call, with their contexts. */
+    private static Reply openable(DoRequest asked, Reply reply) {
+      if (asked.sentence().op().encrypts()
+          && reply.body().length() + asked.items().size() * DoRequest.CONTEXT_ROOM
+              > MAX_JSON_BYTES) {
+        throw ServiceException.tooLarge(
+            "the results would be too large for one call: split the batch");
+      }
+      return reply;
     }
 
     private CompletionStage<Outcome> raw(Session session, Operations operations) {
@@ -352,8 +369,8 @@ final class DoRoute implements DirectRoute {
 
   private static ServiceException tooLarge() {
     return ServiceException.tooLarge(
-        "a JSON call has at most %d bytes, sent within %d s: split a batch, or send larger data as the raw body, with ?op=&from=&to=&type="
-            .formatted(MAX_JSON_BYTES, BODY_TIME.toSeconds()));
+        "a JSON call has at most %d bytes, or %d if it encrypts or signs, sent within %d s: split a batch, or send larger data as the raw body, with ?op=&from=&to=&type="
+            .formatted(MAX_JSON_BYTES, MAX_PROTECTING_BYTES, BODY_TIME.toSeconds()));
   }
 
   private static ServiceException incomplete() {

@@ -1,5 +1,7 @@
 package io.countersign.service.internal.http;
 
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingMetric;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.service.internal.node.State;
 import io.countersign.service.internal.node.Status;
@@ -12,6 +14,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -37,7 +40,7 @@ final class Metrics {
     found.nanos().add(nanos);
   }
 
-  Reply render(Status status, int cachedKeys) throws IOException {
+  Reply render(Status status, List<Finding> findings, int cachedKeys) throws IOException {
     GaugeSnapshot.Builder states =
         GaugeSnapshot.builder().name(PREFIX + "state").help("1 for the current state.");
     for (State state : State.values()) {
@@ -49,6 +52,7 @@ final class Metrics {
         text,
         MetricSnapshots.of(
             states.build(),
+            FindingMetric.of(findings),
             gauge("ready", "1 if applications are served.", status.ready() ? 1 : 0),
             gauge("record", "Number of the ring's record in force.", status.record()),
             gauge("policy_serial", "Serial of the policy in force, or 0.", status.policy()),

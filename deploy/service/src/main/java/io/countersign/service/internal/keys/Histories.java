@@ -106,7 +106,7 @@ final class Histories {
     seen.merge(label, found, (last, next) -> next.rowVersion() < last.rowVersion() ? last : next);
   }
 
-  private static History parse(Storage.Row row) {
+  static History parse(Storage.Row row) {
     byte[] bytes = row.value().toByteArray();
     try {
       Json.version("keys", bytes, History.FORMAT);

@@ -35,7 +35,7 @@ public record KeyInfo(
   }
 
   /** Returns the version in a well-formed UID. */
-  static int numberOf(String uid) {
+  public static int numberOf(String uid) {
     return Integer.parseInt(uid.substring(uid.indexOf(':') + 1, uid.lastIndexOf('-')));
   }
 

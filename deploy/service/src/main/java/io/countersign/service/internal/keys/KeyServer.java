@@ -7,9 +7,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +47,8 @@ public final class KeyServer implements AutoCloseable {
   private final Rollover rollover;
   private final Derivation derivation;
   private final EarlierKeys earlierKeys;
+  private final MergedKeys merged;
+  private final Set<String> missed = ConcurrentHashMap.newKeySet();
   private final KeyCache cache;
   private final Engines engines;
   private final Map<String, Label> prefetched = new ConcurrentHashMap<>();
@@ -77,6 +82,7 @@ public final class KeyServer implements AutoCloseable {
     rollover = new Rollover(histories, roots, domain, audit, clock);
     derivation = new Derivation(roots.first(), domain).under(roots.current());
     earlierKeys = new EarlierKeys(roots, derivation, rows(EarlierKeys.OWNER));
+    merged = new MergedKeys(rows(MergedKeys.OWNER));
     cache = new KeyCache(settings.cacheSize(), clock);
     this.engines = new Engines(engines, enrolled, cache, rollover::unwrap, clock);
   }
@@ -194,8 +200,45 @@ public final class KeyServer implements AutoCloseable {
     History recent = histories.recent(label);
     History history = recent.withUid(uid).isPresent() ? recent : histories.read(label.name());
     Optional<History.Version> found = history.withUid(uid);
-    found.ifPresent(version -> requireNotRetired(label, uid));
-    return found.map(version -> handle(label, history, version, caller));
+    Optional<KeyHandle> handle =
+        found
+            .map(version -> handle(label, history, version, caller))
+            .or(
+                () ->
+                    merged.find(uid).map(version -> handle(label, History.EMPTY, version, caller)));
+    handle.ifPresent(unused -> requireNotRetired(label, uid));
+    return handle;
+  }
+
+  /**
+   * Adds the data keys that only another store of the domain has.
+   *
+   * @param linked the owner of {@link #rows} that are taken too, unless this store has others
+   * @return false if a row of the other store did not open
+   */
+  public boolean merge(Storage other, String linked) {
+    requireOpen();
+    boolean whole =
+        new StoreMerge(roots, domain, other, clock).into(this, rollover, merged, linked);
+    var unused = merged.read();
+    return whole;
+  }
+
+  /** Returns true if no service has been unsealed on a store. */
+  public static boolean isNew(Storage storage) {
+    return storage.list(KEYS).isEmpty();
+  }
+
+  /** Notes that data named a key that could not be had. */
+  public void miss(String uid) {
+    missed.add(uid);
+  }
+
+  /** Returns the UIDs that were missed since the last call. */
+  public Set<String> takeMissed() {
+    Set<String> taken = Set.copyOf(missed);
+    missed.removeAll(taken);
+    return taken;
   }
 
   /**
@@ -265,10 +308,12 @@ public final class KeyServer implements AutoCloseable {
     History recent = histories.recent(label);
     History history = recent.serving(label).isPresent() ? recent : histories.read(label.name());
     int least = minVersion(label);
-    return history
-        .newestFirst()
-        .filter(version -> version.number() >= least)
-        .map(version -> handle(label, history, version, caller))
+    return Stream.concat(
+            history.newestFirst().map(version -> handle(label, history, version, caller)),
+            merged.recent(label.name()).stream()
+                .filter(version -> history.withUid(version.uid()).isEmpty())
+                .map(version -> handle(label, History.EMPTY, version, caller)))
+        .filter(key -> key.info().version() >= least)
         .toList();
   }
 
@@ -285,7 +330,14 @@ public final class KeyServer implements AutoCloseable {
       History history = histories.read(label);
       history.versions().forEach(version -> found.add(history.info(label, version)));
     }
-    return found.stream().filter(wanted).toList();
+    Set<String> own = found.stream().map(KeyInfo::uid).collect(Collectors.toSet());
+    merged.read().stream()
+        .filter(version -> !own.contains(version.uid()))
+        .forEach(version -> found.add(History.EMPTY.info(MergedKeys.labelOf(version), version)));
+    return found.stream()
+        .filter(wanted)
+        .sorted(Comparator.comparing(KeyInfo::label).thenComparingInt(KeyInfo::version))
+        .toList();
   }
 
   /**

@@ -212,6 +212,13 @@ final class Rollover {
     }
   }
 
+  /** Returns a version of another store, wrapped for this one. */
+  History.Version takenFrom(Rollover other, History.Version version) {
+    try (Material key = other.unwrap(version)) {
+      return wrap(version, wrappingUid(BaseKey.wrapping(version.type())), key);
+    }
+  }
+
   private History.Version rewrapped(History.Version version, String under) {
     try (Material key = unwrap(version)) {
       return wrap(version, under, key);

@@ -2,61 +2,48 @@ package io.countersign.service.internal.node;
 
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.assessment.ServiceAssessment;
+import io.countersign.service.internal.assessment.ServiceFacts;
 import io.countersign.service.internal.policy.Policy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** The {@link LifeCycle} of a node: its stages, its policy, and sealing on silence. */
 final class Controls implements LifeCycle {
   /** After a longer pause of the process, a call checks the heartbeats itself. */
   private static final long STALE_NANOS = Duration.ofMillis(500).toNanos();
 
-  private final String node;
   private final Ring ring;
   private final Stages<Unsealed> stages;
-  private final PolicyInForce policy;
-  private final Supplier<Optional<String>> silence;
-  private final Supplier<Optional<String>> halted;
-  private final Supplier<Optional<String>> unsaved;
-  private final RecordAge age;
+  private final FactSource facts;
   private final Consumer<Stages<Unsealed>.Attempt> unsealer;
+  private final Runnable survey;
   private volatile long watched = System.nanoTime();
 
   /**
-   * @param silence gives the reason why the service must be sealed, if any
-   * @param halted gives the reason why the audit log takes no entries, if any
-   * @param unsaved gives a warning about keys that no backup has, if any
    * @param unsealer carries out an attempt on another thread
+   * @param survey brings the facts about the store up to date
    */
   Controls(
-      String node,
       Ring ring,
       Stages<Unsealed> stages,
-      PolicyInForce policy,
-      Supplier<Optional<String>> silence,
-      Supplier<Optional<String>> halted,
-      Supplier<Optional<String>> unsaved,
-      RecordAge age,
-      Consumer<Stages<Unsealed>.Attempt> unsealer) {
-    this.node = node;
+      FactSource facts,
+      Consumer<Stages<Unsealed>.Attempt> unsealer,
+      Runnable survey) {
     this.ring = ring;
     this.stages = stages;
-    this.policy = policy;
-    this.silence = silence;
-    this.halted = halted;
-    this.unsaved = unsaved;
-    this.age = age;
+    this.facts = facts;
     this.unsealer = unsealer;
+    this.survey = survey;
   }
 
   /** Seals the service if its heartbeats have stopped. Call it several times a second. */
   void watch() {
     long now = System.nanoTime();
-    Optional<String> why = silence.get();
+    Optional<String> why = facts.silence().get();
     if (why.isPresent() && stages.findKeys().isPresent()) {
       stages.seal(why.get());
     }
@@ -72,30 +59,29 @@ final class Controls implements LifeCycle {
   @Override
   public Status status() {
     Stages.View view = stages.view();
-    Optional<Policy> inForce = policy.find();
-    Optional<String> obstacle = obstacle(view, inForce.isPresent());
+    ServiceAssessment found = ServiceAssessment.of(facts.of(view, /* withDualControl= */ false));
     return new Status(
-        node,
-        ring.services().domainOf(node).orElseThrow().name(),
+        facts.node(),
+        ring.services().domainOf(facts.node()).orElseThrow().name(),
         view.state().label(),
-        obstacle.isEmpty(),
-        obstacle.or(age::warning).or(unsaved).orElse(""),
+        found.obstacle().isEmpty(),
+        found.reason(),
         view.request(),
         ring.sequence(),
-        inForce.map(Policy::serial).orElse(0L),
+        facts.policy().find().map(Policy::serial).orElse(0L),
         view.calls(),
         view.code());
   }
 
-  /** Returns why applications are not served. */
-  private Optional<String> obstacle(Stages.View view, boolean hasPolicy) {
-    if (view.state() != State.RUNNING) {
-      return Optional.of(view.reason());
-    }
-    if (!hasPolicy) {
-      return Optional.of(policy.whyNone());
-    }
-    return halted.get().map(why -> why + ": free some space, or repair the disk").or(age::refusal);
+  @Override
+  public ServiceFacts facts() {
+    return facts.of(stages.view(), /* withDualControl= */ true);
+  }
+
+  @Override
+  public ServiceFacts survey() {
+    survey.run();
+    return facts();
   }
 
   @Override
@@ -130,7 +116,7 @@ final class Controls implements LifeCycle {
 
   @Override
   public Policy policy() {
-    return policy.require();
+    return facts.policy().require();
   }
 
   @Override
@@ -142,9 +128,8 @@ final class Controls implements LifeCycle {
   @Override
   public Admission admit() {
     watchIfStale();
-    Optional<String> unconfirmed = age.refusal();
-    if (unconfirmed.isPresent() && stages.view().state() == State.RUNNING) {
-      throw new ServiceException(503, "no-policy", unconfirmed.get());
+    if (facts.age().isOverdue() && stages.view().state() == State.RUNNING) {
+      throw new ServiceException(503, "no-policy", status().reason());
     }
     Unsealed unsealed = stages.admit();
     AtomicBoolean closed = new AtomicBoolean();

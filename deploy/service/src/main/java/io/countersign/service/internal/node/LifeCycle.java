@@ -2,6 +2,7 @@ package io.countersign.service.internal.node;
 
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.assessment.ServiceFacts;
 import io.countersign.service.internal.policy.Policy;
 import java.util.function.Function;
 
@@ -11,6 +12,12 @@ import java.util.function.Function;
  */
 public interface LifeCycle {
   Status status();
+
+  /** Returns the facts as last gathered. */
+  ServiceFacts facts();
+
+  /** Reads the store first, which may wait for a database. */
+  ServiceFacts survey();
 
   /** Asks the ring for the root key, and returns at once. {@link #status} shows the progress. */
   void unseal(String by);

@@ -63,19 +63,23 @@ final class PolicyInForce {
   }
 
   Policy require() {
-    return find().orElseThrow(() -> new ServiceException(503, "no-policy", whyNone()));
+    return find()
+        .orElseThrow(
+            () ->
+                new ServiceException(
+                    503,
+                    "no-policy",
+                    whyNone() + ": set one with 'countersign service policy FILE'"));
   }
 
   String whyNone() {
     Services.Domain domain = recorded.get();
     if (domain.policyHash().isEmpty()) {
-      return "the domain has no policy: set one with 'countersign service policy FILE'";
+      return "the domain has no policy";
     }
     return invalid.isOf(domain)
-        ? "policy %d is not valid: see the service's log, and set a corrected one"
-            .formatted(domain.policySerial())
-        : "the text of policy %d has not arrived: if this lasts, repeat 'countersign service policy'"
-            .formatted(domain.policySerial());
+        ? "policy %d is not valid, and the service's log says why".formatted(domain.policySerial())
+        : "the text of policy %d has not arrived".formatted(domain.policySerial());
   }
 
   /** Loads the policy that the record names, from the disk or else from the source. */

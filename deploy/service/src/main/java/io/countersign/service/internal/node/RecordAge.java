@@ -1,9 +1,7 @@
 package io.countersign.service.internal.node;
 
 import io.countersign.deploy.config.internal.Section;
-import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -13,9 +11,6 @@ import java.util.function.LongSupplier;
  */
 final class RecordAge {
   private static final Duration DEFAULT_LIMIT = Duration.ofMinutes(15);
-  private static final Duration NOTICE = Duration.ofMinutes(1);
-  private static final String NEXT_STEP =
-      "start a coordinator, or tell this service of added ones with 'countersign node install'";
 
   private final LongSupplier nanoTime;
   private volatile long confirmed;
@@ -40,27 +35,15 @@ final class RecordAge {
     confirmed = nanoTime.getAsLong();
   }
 
-  /** Returns why applications must be refused. */
-  Optional<String> refusal() {
-    Duration age = age();
-    return age.compareTo(limit) > 0 ? Optional.of(text(age) + NEXT_STEP) : Optional.empty();
+  Duration limit() {
+    return limit;
   }
 
-  /** Returns a warning while applications are still served under an unconfirmed policy. */
-  Optional<String> warning() {
-    Duration age = age();
-    return age.compareTo(NOTICE) > 0
-        ? Optional.of(
-            "%sit stops serving after %s; %s"
-                .formatted(text(age), Durations.approximate(limit), NEXT_STEP))
-        : Optional.empty();
+  boolean isOverdue() {
+    return age().compareTo(limit) > 0;
   }
 
-  private Duration age() {
+  Duration age() {
     return Duration.ofNanos(nanoTime.getAsLong() - confirmed);
-  }
-
-  private static String text(Duration age) {
-    return "no coordinator has confirmed its policy for %s: ".formatted(Durations.approximate(age));
   }
 }

@@ -31,7 +31,6 @@ final class RingSync {
   private final Attachments attachments;
   private final PolicyInForce policy;
   private final RootKeys roots;
-  private final StoreOnly storeOnly;
   private final Stages<Unsealed> stages;
   private final Consumer<LogEntry> log;
   private final Map<String, String> problems = new ConcurrentHashMap<>();
@@ -53,7 +52,6 @@ final class RingSync {
       RevocationWatch revocation,
       PolicyInForce policy,
       RootKeys roots,
-      StoreOnly storeOnly,
       Stages<Unsealed> stages,
       Consumer<LogEntry> log) {
     this.keys = keys;
@@ -62,7 +60,6 @@ final class RingSync {
     this.attachments = new Attachments(access.coordinators());
     this.policy = policy;
     this.roots = roots;
-    this.storeOnly = storeOnly;
     this.stages = stages;
     this.log = log;
   }
@@ -79,7 +76,6 @@ final class RingSync {
     attempt("follow its node.conf", contact::follow);
     attempt("load the policy", () -> policy.update(attachments::get));
     attempt("prepare the keys", () -> stages.findKeys().ifPresent(this::prepare));
-    attempt("list the keys that only its store has", this::listStoreOnly);
     attempt("offer the policy to the coordinator", this::offerPolicy);
   }
 
@@ -89,6 +85,11 @@ final class RingSync {
    */
   void watchRevocation() {
     attempt("ask about its revocation", this::sealIfRevoked);
+  }
+
+  /** Takes stock of the store. It needs a thread of its own, since a database may be slow. */
+  void survey(StoreSurvey survey) {
+    attempt("take stock of its keys", () -> survey.run(stages.findKeys().map(Unsealed::keys)));
   }
 
   /** Has the log's head witnessed. It may run beside a round. */
@@ -141,13 +142,6 @@ final class RingSync {
     if (!now.equals(settled) && unsealed.withRoot(roots::share)) {
       now.policy().ifPresent(inForce -> unsealed.keys().prefetch(KeyLabels.all(inForce)));
       settled = now;
-    }
-  }
-
-  private void listStoreOnly() throws IOException {
-    Optional<Unsealed> unsealed = stages.findKeys();
-    if (unsealed.isPresent()) {
-      storeOnly.update(unsealed.get().keys(), roots.isDerived());
     }
   }
 

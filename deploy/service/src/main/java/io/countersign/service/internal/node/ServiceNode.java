@@ -19,6 +19,7 @@ import io.countersign.protocol.evidence.internal.RunningBuild;
 import io.countersign.protocol.guard.BeatOpener;
 import io.countersign.protocol.internal.unwrap.DomainRoots;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.service.internal.assessment.ServiceFacts;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.audit.AuditSettings;
 import io.countersign.service.internal.keys.Domain;
@@ -60,7 +61,7 @@ import org.slf4j.LoggerFactory;
 public final class ServiceNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceNode.class);
   private static final Duration TICK = Duration.ofMillis(100);
-  private static final String STORE = "store";
+  public static final String STORE = "store";
 
   private final NodeConfig config;
   private final NodeConfig.ServicePart part;
@@ -88,8 +89,10 @@ public final class ServiceNode implements AutoCloseable {
   }
 
   /** Starts the server through which callers and operators reach a service. */
-  @FunctionalInterface
   public interface Front {
+    /** Returns the certificate in use, once it listens. */
+    Optional<ServiceFacts.Certificate> certificate();
+
     AutoCloseable listen(LifeCycle service, Authenticator authenticator, Audit audit);
   }
 
@@ -129,38 +132,51 @@ public final class ServiceNode implements AutoCloseable {
     Stages<Unsealed> stages = new Stages<>(audit::write, Unsealed::wipe);
     opened.push(
         () -> stages.seal(ring.revokes(node) ? "the record revokes it" : "the node is ending"));
+    StoreSurvey survey =
+        new StoreSurvey(
+            part.folder(),
+            storage,
+            Storage::files,
+            () -> Lineage.of(ring, node),
+            policy::find,
+            roots::isDerived);
     Unsealer unsealer =
         new Unsealer(
             () -> moveStoreIfAsked(storage, audit),
             roots,
+            survey,
             access,
             silence,
-            opener(storage, audit, policy, authenticator, access),
+            opener(storage, survey, audit, policy, authenticator, access),
             audit::write);
-    StoreOnly storeOnly = new StoreOnly(ring, node, part.folder(), storage.shared());
     RecordAge age = new RecordAge(System::nanoTime);
     Controls controls =
         new Controls(
-            node,
             ring,
             stages,
-            policy,
-            silence,
-            audit::halted,
-            storeOnly::warning,
-            age,
-            attempt -> daemon(() -> unsealer.run(attempt)).start());
+            new FactSource(
+                node,
+                part.folder(),
+                policy,
+                silence,
+                audit::halted,
+                age,
+                survey::facts,
+                front::certificate,
+                settings::report),
+            attempt -> daemon(() -> unsealer.run(attempt)).start(),
+            () -> survey.update(stages.findKeys().map(Unsealed::keys)));
 
     RevocationWatch revocation =
         new RevocationWatch(ring, keys.identity().publicKey().serial(), clock);
     RingContact contact = new RingContact(ring, access, revocation, live, age);
     RingSync ringSync =
-        new RingSync(
-            keys, access, contact, revocation, policy, roots, storeOnly, stages, audit::write);
+        new RingSync(keys, access, contact, revocation, policy, roots, stages, audit::write);
     ringSync.begin();
-    ScheduledExecutorService timer = Executors.newScheduledThreadPool(4, ServiceNode::daemon);
+    ScheduledExecutorService timer = Executors.newScheduledThreadPool(5, ServiceNode::daemon);
     opened.push(timer::shutdown);
     Future<?> unused = timer.scheduleWithFixedDelay(ringSync::run, 0, 1, TimeUnit.SECONDS);
+    unused = timer.scheduleWithFixedDelay(() -> ringSync.survey(survey), 0, 1, TimeUnit.SECONDS);
     unused = timer.scheduleWithFixedDelay(ringSync::watchRevocation, 3, 3, TimeUnit.SECONDS);
     unused = timer.scheduleWithFixedDelay(ringSync::rotateDueKeys, 1, 1, TimeUnit.MINUTES);
 
@@ -268,6 +284,7 @@ public final class ServiceNode implements AutoCloseable {
 
   private BiFunction<List<byte[]>, Boolean, Unsealed> opener(
       Storage storage,
+      StoreSurvey survey,
       Audit audit,
       PolicyInForce policy,
       Authenticator authenticator,
@@ -276,16 +293,21 @@ public final class ServiceNode implements AutoCloseable {
     Domain domain = new Domain(domain().name(), !domain().test());
     return (roots, askedForEarlier) -> {
       KeyServer server =
-          KeyServer.open(
-              new Roots(
-                  roots, () -> DomainRoots.minVersion(ring.services(), domain()), askedForEarlier),
-              domain,
-              storage,
-              keySettings,
-              engines,
-              this::isEnrolled,
-              audit::keyEvent,
-              clock);
+          survey.open(
+              roots.size(),
+              () ->
+                  KeyServer.open(
+                      new Roots(
+                          roots,
+                          () -> DomainRoots.minVersion(ring.services(), domain()),
+                          askedForEarlier),
+                      domain,
+                      storage,
+                      keySettings,
+                      engines,
+                      this::isEnrolled,
+                      audit::keyEvent,
+                      clock));
       try {
         server.retireBelow(label -> policy.require().minVersion(label));
         Operations operations =

@@ -26,15 +26,20 @@ final class Stages<K> {
 
   private State state = State.SEALED;
   private String reason = "the service has started";
-  private String nextStep = "run 'countersign service unseal'";
+  private boolean revoked;
   private String request = "";
   private String code = Status.NONE;
   private @Nullable Attempt attempt;
   private @Nullable K keys;
   private int calls;
 
-  /** A consistent view. */
-  record View(State state, String reason, String request, int calls, String code) {}
+  /**
+   * A consistent view.
+   *
+   * @param reason why the service is sealed, or what its unsealing waits for
+   */
+  record View(
+      State state, String reason, String request, int calls, String code, boolean revoked) {}
 
   Stages(Consumer<LogEntry> log, Consumer<K> wipe) {
     this.log = log;
@@ -42,14 +47,7 @@ final class Stages<K> {
   }
 
   synchronized View view() {
-    String why =
-        switch (state) {
-          case SEALED -> "sealed (" + reason + "): " + nextStep;
-          case UNSEALING -> "unsealing: " + reason;
-          case QUIESCING, STOPPED -> state.label() + ": run 'countersign service start'";
-          case RUNNING -> "";
-        };
-    return new View(state, why, request, calls, code);
+    return new View(state, reason, request, calls, code, revoked);
   }
 
   /** Begins to unseal. Returns nothing if the service is not sealed. */
@@ -117,7 +115,7 @@ final class Stages<K> {
   /** Seals a service whose requests the ring refuses, so that unsealing it would not help. */
   void sealRevoked() {
     synchronized (this) {
-      nextStep = "use another service of the domain, and stop this node";
+      revoked = true;
     }
     seal("a coordinator reports that the ring has revoked or replaced this service");
   }
@@ -206,9 +204,20 @@ final class Stages<K> {
   }
 
   private ServiceException unavailable() {
-    return state == State.RUNNING
-        ? new ServiceException(503, "sealed", "the service was sealed during the call: try again")
-        : new ServiceException(
-            503, state.isUnsealed() ? "stopped" : "sealed", "the service is " + view().reason());
+    return switch (state) {
+      case RUNNING ->
+          new ServiceException(503, "sealed", "the service was sealed during the call: try again");
+      case SEALED, UNSEALING ->
+          new ServiceException(
+              503,
+              "sealed",
+              "the service is %s (%s): see 'countersign service status'"
+                  .formatted(state.label(), reason));
+      case QUIESCING, STOPPED ->
+          new ServiceException(
+              503,
+              "stopped",
+              "the service is %s: run 'countersign service start'".formatted(state.label()));
+    };
   }
 }

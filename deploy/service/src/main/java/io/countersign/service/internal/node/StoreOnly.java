@@ -1,7 +1,5 @@
 package io.countersign.service.internal.node;
 
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.link.Catalogue;
@@ -21,24 +19,9 @@ import java.util.stream.Collectors;
  * lists them in a file of its directory, and each backup leaves a copy of that list beside it.
  */
 public final class StoreOnly {
-  private static final String LIST = "store-only";
+  public static final String LIST = "store-only";
 
-  /** A database is asked only in one of this many rounds. */
-  private static final int SHARED_ROUNDS = 30;
-
-  private final Ring ring;
-  private final String node;
-  private final Path folder;
-  private final boolean shared;
-  private long round;
-  private volatile Optional<String> warning = Optional.empty();
-
-  StoreOnly(Ring ring, String node, Path folder, boolean shared) {
-    this.ring = ring;
-    this.node = node;
-    this.folder = folder;
-    this.shared = shared;
-  }
+  private StoreOnly() {}
 
   /** Returns the list in a service's directory, or empty if the service has not written one. */
   public static Optional<List<String>> listed(Path folder) throws IOException {
@@ -66,51 +49,26 @@ public final class StoreOnly {
     return names.stream().filter(name -> !saved.contains(name)).toList();
   }
 
-  /** Brings the list and the warning up to date. Calls must not overlap. */
-  void update(KeyServer keys, boolean derivedRoot) throws IOException {
-    if (shared && round++ % SHARED_ROUNDS != 0) {
-      return;
-    }
+  /** Brings the list up to date, and returns it. */
+  static List<String> update(Path folder, KeyServer keys, boolean derivedRoot) throws IOException {
     List<String> names = new ArrayList<>(derivedRoot ? List.of() : List.of("root key"));
     keys.storeOnly().forEach(key -> names.add(key.uid()));
-    names.addAll(keys.seenEarlierKeys());
+    keys.seenEarlierKeys().stream()
+        .filter(uid -> !names.contains(uid))
+        .toList()
+        .forEach(names::add);
     keys.rows(Catalogue.OWNER).list("").forEach(row -> names.add("release data " + row.name()));
     if (!listed(folder).equals(Optional.of(names))) {
       write(folder.resolve(LIST), names);
     }
-    warning = warningFor(names);
+    return names;
   }
 
-  private Optional<String> warningFor(List<String> names) throws IOException {
-    if (names.isEmpty()) {
-      return Optional.empty();
-    }
-    String start = "the ring cannot give back the keys in its file '" + LIST + "'";
-    if (shared) {
-      return Optional.of(start + ": keep its database backed up");
-    }
-    for (CopyState copy : CopyState.all(ring)) {
-      if (copy.party().equals(node)
-          && copy.restorable()
-          && lacking(folder, copy.id(), names).isEmpty()) {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(
-        "%s, and no backup is known to have them all: run 'countersign backup %s'"
-            .formatted(start, node));
-  }
-
-  /** Returns a warning that names no key, since anybody may read it. Thread-safe. */
-  Optional<String> warning() {
-    return warning;
-  }
-
-  private static Optional<List<String>> read(Path file) throws IOException {
+  static Optional<List<String>> read(Path file) throws IOException {
     return Files.exists(file) ? Optional.of(Files.readAllLines(file)) : Optional.empty();
   }
 
-  private static void write(Path file, List<String> names) throws IOException {
+  static void write(Path file, List<String> names) throws IOException {
     String text = names.stream().map(name -> name + "\n").collect(Collectors.joining());
     DurableFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
   }

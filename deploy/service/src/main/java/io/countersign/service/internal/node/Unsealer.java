@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 record Unsealer(
     Runnable prepareStore,
     RootKeys roots,
+    StoreSurvey survey,
     RingAccess access,
     Supplier<Optional<String>> silence,
     BiFunction<List<byte[]>, Boolean, Unsealed> opener,
@@ -55,6 +56,7 @@ record Unsealer(
   private void unseal(Stages<Unsealed>.Attempt attempt, RootKeys.Claim claim, int current)
       throws IOException, InterruptedException {
     List<byte[]> known = new ArrayList<>();
+    boolean askForAll = survey.needsRetiredRoots();
     try {
       while (known.size() < current) {
         int version = current - known.size();
@@ -65,7 +67,7 @@ record Unsealer(
             return;
           }
           known.add(0, unwrapping.secret().orElseThrow());
-          known.addAll(0, roots.before(version, known.get(0)));
+          known.addAll(0, askForAll ? List.of() : roots.before(version, known.get(0)));
           if (known.size() == current) {
             open(attempt, claim, unwrapping, known, version < current);
           }

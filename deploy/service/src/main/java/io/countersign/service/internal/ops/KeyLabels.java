@@ -25,7 +25,7 @@ public final class KeyLabels {
     return policy.labels().values().stream().map(label -> of(policy, label)).toList();
   }
 
-  static KeyType type(Mechanism mechanism) {
+  public static KeyType type(Mechanism mechanism) {
     return switch (mechanism) {
       case A256GCM, A256CBC_HS512 -> KeyType.AES_256;
       case ECDH_ES, ES256 -> KeyType.EC_P256;

@@ -8,6 +8,7 @@ import io.countersign.service.internal.policy.Caller;
 import io.countersign.service.internal.policy.Label;
 import io.countersign.service.internal.policy.Mechanism;
 import io.countersign.service.internal.policy.Policy;
+import io.countersign.service.internal.policy.RetiredRoots;
 import java.security.PublicKey;
 import java.util.Comparator;
 import java.util.List;
@@ -90,7 +91,10 @@ final class Keys {
     };
   }
 
-  private static ServiceException retiredRoot(Call call, Label label, Header header) {
+  private ServiceException retiredRoot(Call call, Label label, Header header) {
+    if (label.retiredRoots() != RetiredRoots.NONE) {
+      server.miss(header.kid());
+    }
     call.rejected(new Rejected("the key is of a retired root key"));
     return new ServiceException(
         422,
@@ -114,12 +118,15 @@ final class Keys {
         && !(header.mechanism().kind() == Mechanism.Kind.ENCRYPTION && server.hasUntaggedKeys())) {
       return reason;
     }
+    if (server.hasIssued(header.kid())) {
+      server.miss(header.kid());
+    }
     call.rejected(reason);
     return new ServiceException(
         422,
         "key-missing",
         ("the data names the key %s, which this service's store lacks and the ring cannot derive:"
-                + " keep the data, and restore a backup of the store that has the key")
+                + " keep the data, and have an operator run 'countersign service status'")
             .formatted(header.kid()));
   }
 

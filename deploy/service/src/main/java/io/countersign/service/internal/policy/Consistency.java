@@ -108,6 +108,28 @@ public final class Consistency {
         .toList();
   }
 
+  /** Returns a warning for each label of which a policy stops using keys that it has. */
+  public static List<String> retirements(Policy before, Policy after) {
+    List<String> warnings = new ArrayList<>();
+    for (Label label : after.labels().values()) {
+      Label was = before.labels().get(label.name());
+      if (was != null && label.minVersion() > was.minVersion()) {
+        warnings.add(
+            "existing data under versions of %s below %d will be refused: to keep it, rewrap it first"
+                .formatted(label.name(), label.minVersion()));
+      }
+      if (was != null
+          && label.retiredRoots() != was.retiredRoots()
+          && label.retiredRoots() != RetiredRoots.ALL
+          && was.retiredRoots() != RetiredRoots.NONE) {
+        warnings.add(
+            "existing data of %s that needs a retired root key may be refused: to keep it, rewrap it first"
+                .formatted(label.name()));
+      }
+    }
+    return warnings;
+  }
+
   /** Leaves out rewrap, which accepts its own output but lets nobody read it. */
   private static Map<Flow, List<Use>> readers(Policy policy) {
     return policy.rules().stream()

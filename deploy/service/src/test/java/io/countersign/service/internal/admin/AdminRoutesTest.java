@@ -244,7 +244,7 @@ class AdminRoutesTest {
     X509Certificate shown = service.certificateOf("one");
 
     assertThat(call("unseal", NONE, "", shown).get("may").toString())
-        .isEqualTo("[\"state\",\"dual-control\",\"unseal\"]");
+        .isEqualTo("[\"state\",\"findings\",\"dual-control\",\"unseal\"]");
     refused("denied", () -> call("stop", NONE, "", shown));
     assertThat(service.life.status().ready()).isTrue();
   }

@@ -33,6 +33,7 @@ import io.countersign.service.internal.ops.RingSignatures;
 import io.countersign.service.internal.policy.DualControl;
 import io.countersign.service.internal.policy.ExamplePolicy;
 import io.countersign.service.internal.storage.MemoryStorage;
+import io.countersign.service.internal.storage.Storage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -92,25 +93,39 @@ public final class OperatedService implements AutoCloseable {
     RingAccess ring =
         new RingAccess(folder, "one", Map.of(), made.ring, new RecordFiles(log), tls, identity);
     MemoryStorage storage = new MemoryStorage();
+    Stages<Unsealed> stages = new Stages<>(audit::write, Unsealed::wipe);
+    StoreSurvey survey =
+        new StoreSurvey(
+            folder,
+            storage,
+            Storage::files,
+            () -> Lineage.of(made.ring, "one"),
+            policy::find,
+            () -> true);
     life =
         new Controls(
-            "one",
             made.ring,
-            new Stages<>(audit::write, Unsealed::wipe),
-            policy,
-            Optional::empty,
-            audit::halted,
-            Optional::empty,
-            new RecordAge(() -> 0),
+            stages,
+            new FactSource(
+                "one",
+                folder,
+                policy,
+                Optional::empty,
+                audit::halted,
+                new RecordAge(() -> 0),
+                survey::facts,
+                Optional::empty,
+                authenticator.settings()::report),
             attempt -> {
-              KeyServer keys = TestKeys.open(storage);
+              KeyServer keys = survey.open(1, () -> TestKeys.open(storage));
               attempt.succeeds(
                   new Unsealed(
                       TestKeys.root(),
                       keys,
                       new Logon(authenticator, "test", "one", policy::require, keys, clock),
                       new Operations(keys, new RingSignatures(ring, keys.rows("ops"), clock))));
-            });
+            },
+            () -> survey.update(stages.findKeys().map(Unsealed::keys)));
     routes =
         AdminRoutes.routes(life, authenticator, audit, folder, origin, AgreementKey.fresh(), clock);
   }

@@ -12,6 +12,7 @@ import io.countersign.client.service.Item;
 import io.countersign.client.service.Operation;
 import io.countersign.client.service.Sentence;
 import io.countersign.client.service.ServiceClient;
+import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.config.ConfigBlocks;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.node.LogOwners;
@@ -25,6 +26,7 @@ import io.countersign.protocol.log.FailingStore;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.testing.MonitoringFiles;
+import io.countersign.service.internal.assessment.ServiceAssessment;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.audit.AuditSettings;
 import io.countersign.service.internal.http.ServiceApi;
@@ -37,6 +39,8 @@ import io.countersign.service.internal.logon.UserFile;
 import io.countersign.service.internal.ops.Operations;
 import io.countersign.service.internal.ops.RingSignatures;
 import io.countersign.service.internal.policy.ExamplePolicy;
+import io.countersign.service.internal.storage.FailingStorage;
+import io.countersign.service.internal.storage.Storage;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,6 +53,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +79,8 @@ class ServiceApiTest {
   private Path folder;
   private final AtomicLong nanos = new AtomicLong();
   private final RecordAge age = new RecordAge(nanos::get);
+  private final FailingStorage database = new FailingStorage(/* shared= */ true);
+  private StoreSurvey survey;
   private FailingStore disk;
   private Audit audit;
   private Controls controls;
@@ -113,17 +120,31 @@ class ServiceApiTest {
             new Logon(authenticator, "trial", "one", policy::require, keys, CLOCK),
             new Operations(keys, new RingSignatures(access, keys.rows("ops"), CLOCK)));
     Stages<Unsealed> stages = new Stages<>(audit::write, Unsealed::wipe);
+    survey =
+        new StoreSurvey(
+            folder,
+            database,
+            Storage::files,
+            () -> Lineage.of(made.ring, "one"),
+            policy::find,
+            () -> true);
+    survey.update(Optional.of(keys));
     controls =
         new Controls(
-            "one",
             made.ring,
             stages,
-            policy,
-            Optional::empty,
-            audit::halted,
-            Optional::empty,
-            age,
-            one -> one.succeeds(unsealed));
+            new FactSource(
+                "one",
+                folder,
+                policy,
+                Optional::empty,
+                audit::halted,
+                age,
+                survey::facts,
+                Optional::empty,
+                authenticator.settings()::report),
+            one -> one.succeeds(unsealed),
+            () -> {});
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     api = new ServiceApi(address, certificate, controls, audit, folder, List.of(), CLOCK);
 
@@ -231,6 +252,43 @@ class ServiceApiTest {
     assertThat(audit.tail(1).get(0)).contains("invalid");
   }
 
+  @Test
+  void theLargestBatchThatEncryptsAlsoRewrapsAndDecrypts() throws Exception {
+    Sentence encrypt = new Sentence(Operation.ENCRYPT, "billing", "archive", "invoice");
+    List<byte[]> rows = Collections.nCopies(250, new byte[6000]);
+    List<byte[]> contexts = Collections.nCopies(250, new byte[256]);
+    try (ServiceClient client = client()) {
+      List<byte[]> sealed = client.performAll(encrypt, items(rows, contexts));
+      List<byte[]> moved =
+          client.performAll(encrypt.with(Operation.REWRAP), items(sealed, contexts));
+
+      assertThat(client.performAll(encrypt.with(Operation.DECRYPT), items(moved, contexts)))
+          .containsExactlyElementsOf(rows);
+      assertThatThrownBy(
+              () ->
+                  client.performAll(
+                      encrypt, items(Collections.nCopies(250, new byte[6100]), contexts)))
+          .hasMessageContaining("split a batch");
+    }
+  }
+
+  @Test
+  void aDatabaseThatIsAwayIsOneFindingAndEndsReadiness() {
+    database.away = true;
+    survey.run(Optional.empty());
+    Status away = controls.status();
+    List<Finding> found = ServiceAssessment.of(controls.facts()).findings();
+    database.away = false;
+    survey.run(Optional.empty());
+
+    assertThat(away.ready()).isFalse();
+    assertThat(found)
+        .filteredOn(one -> one.state().isFault())
+        .map(Finding::cause)
+        .containsExactly("store-away");
+    assertThat(controls.status().ready()).isTrue();
+  }
+
   private static List<Item> items(List<byte[]> data, List<byte[]> contexts) {
     return IntStream.range(0, data.size())
         .mapToObj(i -> new Item(data.get(i), contexts.get(i)))
@@ -316,7 +374,7 @@ class ServiceApiTest {
                 "not one JSON object",
                 "{'op':'encrypt'}",
                 "from is missing",
-                " ".repeat(3_000_000),
+                " ".repeat(4_200_000),
                 "raw body")
             .entrySet()) {
       assertThat(field(post("/v1/do", bad.getKey()), "detail"))

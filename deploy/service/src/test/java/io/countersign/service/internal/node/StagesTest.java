@@ -63,15 +63,13 @@ class StagesTest {
   }
 
   @Test
-  void aRevokedServiceDoesNotAdviseUnsealing() {
-    assertThat(stages.view().reason()).contains("service unseal");
+  void aRevokedServiceSealsAndRemembersWhy() {
+    assertThat(stages.view().revoked()).isFalse();
     unseal("keys");
     stages.sealRevoked();
 
     assertThat(wiped).containsExactly("keys");
-    assertThat(stages.view().reason())
-        .contains("revoked", "another service")
-        .doesNotContain("unseal");
+    assertThat(stages.view().revoked()).isTrue();
   }
 
   @Test

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.nimbusds.jose.util.Base64URL;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.keys.KeyInfo;
+import io.countersign.service.internal.keys.TestKeys;
+import io.countersign.service.internal.storage.MemoryStorage;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,6 +68,31 @@ class LostStoreTest {
       assertThatThrownBy(() -> bench.run("decrypt", sealed)).isInstanceOf(ServiceException.class);
       assertThat(rotate(bench)).isEqualTo(second);
       assertThat(bench.run("decrypt", sealed)).isEqualTo(DATA);
+    }
+  }
+
+  @Test
+  void aMergedStoreOpensUnmanagedDataAndLeavesTheCurrentKey() {
+    MemoryStorage earlier = new MemoryStorage();
+    try (Bench bench = new Bench("A256GCM", OPS, false)) {
+      bench.keys.close();
+      bench.keys = TestKeys.open(earlier);
+      bench.operations = bench.at(Instant.EPOCH);
+      rotate(bench);
+      rotate(bench);
+      byte[] sealed = bench.run("encrypt", DATA);
+      bench.keys.rows("link").put("keys", 0, DATA);
+      bench.loseTheStore();
+      String current = current(bench);
+      assertThatThrownBy(() -> bench.run("decrypt", sealed)).isInstanceOf(ServiceException.class);
+
+      assertThat(bench.keys.merge(earlier, "link")).isTrue();
+
+      assertThat(bench.run("decrypt", sealed)).isEqualTo(DATA);
+      assertThat(current(bench)).isEqualTo(current);
+      assertThat(bench.keys.rows("link").get("keys")).isPresent();
+      earlier.put("key/k", earlier.get("key/k").orElseThrow().version(), DATA);
+      assertThat(bench.keys.merge(earlier, "link")).isFalse();
     }
   }
 

@@ -4,11 +4,14 @@ import io.countersign.client.RequestStatus;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.service.internal.keys.KeyServer;
+import io.countersign.service.internal.storage.MemoryStorage;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.security.interfaces.RSAPublicKey;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -17,7 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** A ring whose requests are in the state that a test sets. */
-final class MockRing implements Requester {
+public final class MockRing implements Requester {
   private static final KeyPair KEY = generate();
 
   final Map<String, ToBeSigned> created = new HashMap<>();
@@ -72,5 +75,11 @@ final class MockRing implements Requester {
     } catch (GeneralSecurityException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /** Returns the operations of a service whose policy names no ring key. */
+  public static Operations operations(KeyServer keys) {
+    return new Operations(
+        keys, new RingSignatures(new MockRing(), new MemoryStorage(), Clock.systemUTC()));
   }
 }

@@ -4,7 +4,9 @@ import io.countersign.admin.internal.servicepolicy.RootRotation;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,8 +24,23 @@ final class RotateRootCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ChangeOptions change = new ChangeOptions();
 
-  @Option(names = "--finish", description = "Retire the earlier root keys.")
+  @Option(
+      names = "--finish",
+      description = "Retire the earlier root keys, if the services say that this loses nothing.")
   private boolean finish;
+
+  @Option(
+      names = "--lose-data",
+      paramLabel = "DOMAIN",
+      description = "With --finish: go on although data of this domain may be lost for good.")
+  private String losing = "";
+
+  @Option(
+      names = "--trust",
+      paramLabel = "FILE",
+      description =
+          "With --finish: PEM file with the certificates or the CA of services on other machines.")
+  private @Nullable Path trust;
 
   @Option(
       names = "--domain",
@@ -36,6 +53,8 @@ final class RotateRootCommand implements Callable<Integer> {
     return change.run(
         options,
         updater ->
-            finish ? RootRotation.finish(updater, domain) : RootRotation.begin(updater, domain));
+            finish
+                ? RootRotation.finish(updater, domain, trust, losing)
+                : RootRotation.begin(updater, domain));
   }
 }

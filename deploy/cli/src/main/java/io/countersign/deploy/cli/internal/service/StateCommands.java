@@ -8,6 +8,7 @@ import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.service.internal.assessment.ServiceAssessment;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.keys.EngineStatus;
 import io.countersign.service.internal.logon.CriticalSettings;
@@ -67,7 +68,10 @@ final class StateCommands {
     ExitCode run(OperatorClient service) throws InterruptedException {
       ServiceControl.Report report = ServiceControl.report(service);
       Status status = report.service();
-      List<String> text = new ArrayList<>(line(status));
+      List<String> text = new ArrayList<>(List.of(status.node() + " is " + status.state()));
+      report.findings().stream()
+          .filter(finding -> !ServiceAssessment.DUAL_CONTROL.contains(finding.cause()))
+          .forEach(finding -> text.add("  finding  " + finding.sentence()));
       text.add("  address  " + service.url());
       text.add("  domain   " + status.domain());
       text.add("  policy   " + (status.policy() == 0 ? "none" : "serial " + status.policy()));

@@ -1,0 +1,193 @@
+package io.countersign.service.internal.assessment;
+
+import static io.countersign.coordinator.internal.assessment.Finding.State.ADVICE;
+import static io.countersign.coordinator.internal.assessment.Finding.State.LOST;
+import static io.countersign.coordinator.internal.assessment.Finding.State.NEEDS_STEP;
+import static io.countersign.coordinator.internal.assessment.Finding.State.UNKNOWN;
+
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.service.internal.node.EarlierStores;
+import io.countersign.service.internal.node.StoreOnly;
+import io.countersign.service.internal.node.StoreSurvey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The findings about the keys of an unsealed service. */
+record StoreAssessment(ServiceFacts facts) {
+  List<Finding> findings() {
+    if (facts.store().damaged() || facts.store().keys().isEmpty()) {
+      return List.of(unread());
+    }
+    StoreFacts.Keys keys = facts.store().keys().get();
+    List<Finding> found = new ArrayList<>(lacking(keys).stream().toList());
+    if (!keys.behind().isEmpty()) {
+      found.add(behind(keys.behind()));
+    }
+    if (!keys.retiredRoot().isEmpty()) {
+      found.add(retiredRoot(keys.retiredRoot()));
+    }
+    if (keys.unsaved() && !canMerge(keys)) {
+      found.add(unsaved(keys));
+    }
+    return found;
+  }
+
+  /** Returns first what a step avoids, and then what none does. */
+  List<Finding> beforeRetiringRoots() {
+    if (facts.store().damaged() || facts.store().keys().isEmpty()) {
+      return List.of(unread());
+    }
+    StoreFacts.Keys keys = facts.store().keys().get();
+    List<Finding> found = new ArrayList<>();
+    if (canMerge(keys)) {
+      found.add(mergeable(keys));
+    } else if (keys.unsaved() && !facts.store().shared()) {
+      found.add(unsaved(keys));
+    }
+    if (!keys.fragile().isEmpty()) {
+      found.add(
+          finding(
+              "unread-data",
+              UNKNOWN,
+              "its store was lost or restored, so it may lack keys of %s for data that nobody has read since"
+                  .formatted(String.join(", ", keys.fragile())),
+              List.of(
+                  Step.byHand(
+                      "have applications read or verify all such data once, which keeps its keys but does not end this warning"))));
+    }
+    return found;
+  }
+
+  private Finding unread() {
+    return facts.store().damaged()
+        ? finding(
+            "store-damaged",
+            NEEDS_STEP,
+            "a row of its store was changed, deleted or rolled back",
+            List.of(
+                Step.byHand("find out who wrote to the store; the node's log names the row"),
+                Step.byHand("restore the store from its latest backup, and restart the node"),
+                ServiceAssessment.unseal(facts.node())))
+        : finding(
+            "keys-unknown",
+            UNKNOWN,
+            "could not take stock of its keys",
+            List.of(Step.byHand("see the node's log")));
+  }
+
+  private static boolean canMerge(StoreFacts.Keys keys) {
+    return keys.waiting() || !keys.wanted().isEmpty();
+  }
+
+  private Optional<Finding> lacking(StoreFacts.Keys keys) {
+    if (canMerge(keys)) {
+      return Optional.of(mergeable(keys));
+    }
+    if (keys.missing() == 0) {
+      return Optional.empty();
+    }
+    String list = facts.folder().resolve(StoreSurvey.MISSING).toString();
+    if (facts.store().shared()) {
+      Step restore =
+          Step.byHand(
+              "restore a backup of the database that has the keys in %s; if none has, delete that file"
+                  .formatted(list));
+      return Optional.of(finding("keys-missing", NEEDS_STEP, named(keys), List.of(restore)));
+    }
+    return Optional.of(
+        finding(
+            "keys-lost",
+            LOST,
+            named(keys) + ", and no known backup is left to look in",
+            List.of(
+                Step.byHand(
+                        "give up the data of the keys in %s, and delete that file".formatted(list))
+                    .at(facts.node()))));
+  }
+
+  private static String named(StoreFacts.Keys keys) {
+    return "its store lacks %d %s that data has named"
+        .formatted(keys.missing(), keys.missing() == 1 ? "key" : "keys");
+  }
+
+  private Finding mergeable(StoreFacts.Keys keys) {
+    String node = facts.node();
+    List<Step> cure = new ArrayList<>();
+    for (String id : keys.wanted()) {
+      String place = facts.folder().resolve(EarlierStores.FOLDER).resolve(id).toString();
+      Step fetch =
+          id.equals(StoreFacts.FORMER)
+              ? Step.byHand("copy the former service's store to " + place)
+              : Step.run("backup", "restore", "FILE", "--store-only", place)
+                  .approvedBy("the custodians of backup " + id);
+      cure.add(fetch.at(node));
+    }
+    cure.add(Step.run("service", "seal", "--node", node, "--yes"));
+    cure.add(ServiceAssessment.unseal(node));
+    if (!facts.store().shared()) {
+      cure.add(backup(keys));
+    }
+    String gone = keys.wanted().isEmpty() ? "" : " (if that is gone, create its directory empty)";
+    return keys.missing() > 0
+        ? finding("keys-missing", NEEDS_STEP, named(keys) + "; try an earlier store" + gone, cure)
+        : finding(
+            "store-incomplete", UNKNOWN, "its store may lack keys of an earlier one" + gone, cure);
+  }
+
+  private Finding retiredRoot(List<String> labels) {
+    return finding(
+        "retired-root-needed",
+        NEEDS_STEP,
+        "data has named a key that only a retired root key gives",
+        List.of(
+            Step.byHand("set 'retired-roots = all' for " + String.join(", ", labels)),
+            Step.run("service", "policy", "FILE").administered(),
+            Step.byHand("rewrap that data, and take the setting out again")));
+  }
+
+  private Finding behind(Map<String, Integer> labels) {
+    List<Step> cure = new ArrayList<>();
+    labels.forEach(
+        (label, rotations) -> {
+          cure.add(Step.run("service", "key", "rotate", label, "--node", facts.node()));
+          if (rotations > 1) {
+            cure.add(Step.byHand("repeat that until it has run %d times".formatted(rotations)));
+          }
+        });
+    return finding(
+        "label-retired",
+        NEEDS_STEP,
+        "refuses new data of a label whose current version is retired",
+        cure);
+  }
+
+  private Finding unsaved(StoreFacts.Keys keys) {
+    String text = "the ring cannot give back the keys in its file '" + StoreOnly.LIST + "'";
+    return facts.store().shared()
+        ? finding(
+            "database-backup",
+            ADVICE,
+            text + ", and it cannot see the backups of its database",
+            List.of(Step.byHand("keep the database backed up")))
+        : finding(
+            "keys-unsaved",
+            ADVICE,
+            text + ", and no backup is known to have them all",
+            List.of(backup(keys)));
+  }
+
+  private Step backup(StoreFacts.Keys keys) {
+    Step step =
+        keys.renewable()
+            ? Step.run("backup", facts.node())
+            : Step.run("backup", facts.node(), "--custodians", "NAMES");
+    return step.at(facts.node()).administered();
+  }
+
+  private Finding finding(String cause, Finding.State state, String text, List<Step> cure) {
+    return new Finding(cause, ServiceAssessment.subject(facts.node()), state, text, cure);
+  }
+}

@@ -1,0 +1,87 @@
+package io.countersign.service.internal.assessment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.service.internal.node.State;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The findings that {@code ServiceLivesTest} does not reach. */
+class ServiceAssessmentTest {
+  private static final StoreFacts WHOLE =
+      new StoreFacts(
+          true,
+          true,
+          false,
+          Optional.of(
+              new StoreFacts.Keys(
+                  1, false, false, List.of(), false, 0, List.of(), Map.of(), List.of())));
+  private static final ServiceFacts.Stage RUNNING =
+      new ServiceFacts.Stage(State.RUNNING, "", false, false);
+
+  private static ServiceAssessment of(
+      ServiceFacts.Stage stage, StoreFacts store, int days, boolean generated) {
+    return ServiceAssessment.of(
+        new ServiceFacts(
+            "one",
+            Path.of("service"),
+            stage,
+            Optional.empty(),
+            Optional.empty(),
+            Duration.ZERO,
+            Duration.ofMinutes(15),
+            store,
+            Optional.of(
+                new ServiceFacts.Certificate(Instant.EPOCH, Duration.ofDays(days), generated)),
+            Optional.empty()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "91, true, ''",
+    "90, true, certificate-expires",
+    "30, false, ''",
+    "21, false, certificate-expires",
+    "-1, false, certificate-expired"
+  })
+  void aCertificatesEndIsAnnounced(int days, boolean generated, String cause) {
+    List<Finding> found = of(RUNNING, WHOLE, days, generated).findings();
+
+    assertThat(found.stream().map(Finding::cause).collect(Collectors.joining())).isEqualTo(cause);
+  }
+
+  @Test
+  void keysThatWereNotReadAreUnknown() {
+    assertThat(
+            of(RUNNING, new StoreFacts(false, true, false, Optional.empty()), 999, true).findings())
+        .map(Finding::state)
+        .containsExactly(Finding.State.UNKNOWN);
+  }
+
+  @Test
+  void unsealingIsAdvisedOnlyWhereItCanSucceed() {
+    StoreFacts away = new StoreFacts(true, false, false, Optional.empty());
+
+    assertThat(
+            of(new ServiceFacts.Stage(State.SEALED, "revoked", false, true), WHOLE, 999, true)
+                .reason())
+        .contains("another service")
+        .doesNotContain("unseal");
+    assertThat(
+            of(new ServiceFacts.Stage(State.SEALED, "started", false, false), away, 999, true)
+                .findings())
+        .singleElement()
+        .extracting(Finding::sentence)
+        .asString()
+        .containsSubsequence("start the database", "service unseal");
+  }
+}
