@@ -113,7 +113,8 @@ final class StoreRescue {
       if (Files.notExists(staged)) {
         throw new AdminException(
             Reason.REFUSED,
-            file.path() + " has no store: if the service used PostgreSQL, restore that database");
+            file.path()
+                + " has no store: if the service used PostgreSQL, restore that database. If 'countersign service status' asks for this store, create its directory empty");
       }
       PrivateFiles.sync(staged);
       PrivateFiles.move(staged, target);

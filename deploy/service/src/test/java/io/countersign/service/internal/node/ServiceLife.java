@@ -349,7 +349,11 @@ final class ServiceLife {
                 .filter(one -> place.endsWith(one.id()))
                 .findFirst()
                 .orElseThrow();
-        service.place(backup.store().orElseThrow(), place);
+        // The refusal of a backup without a store advises an empty directory.
+        Files.createDirectories(place);
+        if (backup.store().isPresent()) {
+          service.place(backup.store().get(), place);
+        }
       }
       default -> throw new AssertionError("no such command: " + words);
     }

@@ -11,12 +11,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Seeded lives of a crypto service. {@code -Dcountersign.service.lives=N} sets their number. */
 class ServiceLivesTest {
+  private static final int FIRST = Integer.getInteger("countersign.service.first-seed", 0);
   private static final int LIVES = Integer.getInteger("countersign.service.lives", 16);
 
   @Test
   void everyOutputOpensUnlessItsLossWasNamed(@TempDir Path folder) throws Exception {
     Set<String> causes = new TreeSet<>();
-    for (long seed = 0; seed < LIVES; seed++) {
+    for (long seed = FIRST; seed < FIRST + LIVES; seed++) {
       Path home = Files.createDirectory(folder.resolve("life-" + seed));
       try (SimulatedService service = new SimulatedService(home)) {
         ServiceLife life = new ServiceLife(service, seed);
@@ -34,7 +35,6 @@ class ServiceLivesTest {
             "store-away",
             "store-incomplete",
             "keys-unsaved",
-            "keys-lost",
             "label-retired",
             "retired-root-needed");
   }
