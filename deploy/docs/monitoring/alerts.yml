@@ -142,7 +142,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The certificate chain of key {{ $labels.key }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
-          description: 'Run "countersign ca init --renew" for a root. Otherwise run "ca csr" and "ca import".'
+          description: '"countersign status" prints the steps. Unless its parent is outside the ring, that is "countersign ca init --renew --key {{ $labels.key }} -o FILE".'
           manual: sign/ca.md#subordinates
 
       - alert: CountersignTokenExpiring
@@ -165,7 +165,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The CRL of key {{ $labels.key }} expires in {{ $value | humanizeDuration }}.'
-          description: 'Run "countersign ca crl", and publish the result.'
+          description: 'Run "countersign ca crl --key {{ $labels.key }}", and publish the result.'
           manual: sign/ca.md#revoking
 
       - alert: CountersignCrlExpired
@@ -174,7 +174,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The CRL of key {{ $labels.key }} has expired, so verifiers reject its certificates.'
-          description: 'Run "countersign ca crl", and publish the result.'
+          description: 'Run "countersign ca crl --key {{ $labels.key }}", and publish the result.'
           manual: sign/ca.md#revoking
 
       - alert: CountersignPublishedCrlStale
@@ -195,7 +195,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} cannot issue or publish for key {{ $labels.key }}.'
-          description: 'Read its output, and run "countersign doctor".'
+          description: '"countersign status" prints the cure. If it finds nothing, read the output of the server.'
           manual: sign/acme.md#monitoring
 
       - alert: CountersignCaDatabaseDown
@@ -204,7 +204,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The CA database cannot be read, so the ends of chains and CRLs are unknown.'
-          description: 'Run "countersign ca list", and read the cause in the output of the coordinator.'
+          description: 'Repair its disk or PostgreSQL. The output of the coordinator names the cause.'
           manual: operate/recovery.md#back-up-the-ca-database
 
   - name: countersign-heartbeats

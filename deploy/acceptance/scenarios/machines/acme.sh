@@ -12,13 +12,19 @@ must cs key limits acme --permit dns:test --permit dns:localhost --permit "url:h
 says 3 'an ACME key' cs key limits acme --clear all --yes
 validators=("$nodes"/*/validator.conf)
 for file in "${validators[@]}"; do printf 'resolver = "%s"\nhttp-port = %s\n' "$resolver" "${challenges#*:}" >>"$file"; done
-says 0 'warning: published CRL of key acme' cs status
+says 0 'authority acme: .*acme.crl has no CRL.*serve ca --key acme' cs status
 run_node dns pebble-challtestsrv -dns01 "$resolver" -management "$dns" -http01 '' -https01 '' -tlsalpn01 '' -defaultIPv4 127.0.0.1 -defaultIPv6 ''
 start_acme
 { curl -fs "http://$publisher/acme.cer" | openssl x509 -inform DER && cat "$nodes/../acme-root.pem"; } >"$work/acme-chain.pem"
-# doctor_finds VERDICT TEXT: its exit code tells nothing here, since the backups are stale.
-doctor_finds() { jq -en --arg verdict "$1" --arg text "$2" '[input | .. | objects] | any(.verdict == $verdict and (.text | contains($text)))' <(cs doctor --format json || true); }
-eventually doctor_finds GOOD 'vouch for 3 of 3'
+# The exit code of doctor tells nothing here, since the backups are stale.
+acme_is_good() { ! grep -E 'authority acme|ACME server' <<<"$(cs doctor 2>&1 || true)"; }
+eventually acme_is_good
+# With an hour left, no order succeeds. The servers follow the renewal without a restart.
+must cs ca init --renew --key acme --days 1h -o short.pem
+says 0 'authority acme: .*nothing is issued' cs status
+read -ra cure < <(grep -o "ca init --renew[^']*" said)
+must cs "${cure[@]}"
+eventually acme_is_good
 
 stop_nodes basalt
 with_certbot() {
@@ -83,5 +89,6 @@ cat said
 sed -i '$d' "${validators[0]}"
 eventually grep -q 'certificates of key' "$work/logs/front.log"
 lacks "$work/logs/front.log" 'whoever takes'
+must curl -fs --cacert "$acme_tls" "${directory%/*}/health"
 end_nodes acme ca dns site front
-must doctor_finds AWAY 'acme.crl cannot be fetched'
+says '[12]' 'acme.crl cannot be fetched' cs doctor

@@ -73,7 +73,8 @@ devices_know_crl lost.crl
 cp -a copy/. "$database"
 says 3 'ca:behind.*ca crl --recover --key sub' cs ca ocsp www.pem tsa.pem --key sub -o responses --wait "$limit"
 says 3 'ca:behind.*ca crl --recover --key sub' cs ca crl --key sub --wait "$limit"
-soon 2 'CRL of key sub: the CA database is behind amber.*basalt.*cobalt.*ca crl --recover --key sub' cs doctor
+soon 2 'authority sub: the CA database is behind amber.*basalt.*cobalt' cs doctor
+has said 'ca crl --recover --key sub'
 says 0 'entered again: serial .*key-compromise' cs ca crl --recover --key sub --wait "$limit"
 has said 'CRL 5, entries: 2'
 says '[1-9]' 'certificate revoked' verify www.pem

@@ -26,7 +26,15 @@ eventually grep -q listening sshd.log
 login=(ssh -F none -i user -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=yes -o UserKnownHostsFile=known_hosts -p "${address#*:}" 127.0.0.1 false)
 says 0 admitted "${login[@]}"
 says 1 'did not issue it' cs ca revoke --ssh host-cert.pub --key ed
+database=$(find "$nodes/coordinator/" -type d -name ca)
+cp -a "$database" before
 must cs ca revoke --ssh user-cert.pub --key ed
+# The database goes back to before the revocation, and the cure gives sshd its list again.
+cp -a before/. "$database"
+rm ed.krl
+soon 0 'authority ed: the CA database is behind' cs status
+read -ra cure < <(grep -o 'ca crl --ssh --recover --key ed' said)
+must cs "${cure[@]}"
 says 255 'Permission denied' "${login[@]}"
 has sshd.log revoked
 must cs ca crl --ssh --key ed --fetch -o copy.krl

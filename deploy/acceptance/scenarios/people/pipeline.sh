@@ -49,7 +49,12 @@ must cs verify app-2.4.txt app-2.4.txt.sig --evidence app-2.4.txt.evidence
 has said "commit $commit" "note from pipeline: \"$note\"" 'yuri (person' 'dee (person' 'comment from yuri: "Checked the commit"'
 
 # The issuer changes its key.
-says '[012]' 'issuer of pipeline: its published keys are pinned' cs doctor --all
+must cs status
+lacks said 'OIDC issuer'
 must curl -sSf "$(cat issuer.url)/rotate"
-says '[012]' 'issuer of pipeline: its keys have changed.*member add-requester pipeline' cs doctor
+says '[12]' 'requester pipeline: its OIDC issuer has a key that is not pinned' cs doctor
+read -ra cure < <(grep -o "member add-requester pipeline[^']*" said)
 says 3 'add-requester' job --force --wait 0
+approved "${cure[@]}"
+must cs status
+lacks said 'OIDC issuer'

@@ -15,7 +15,8 @@ boot hub
 await_up basalt cobalt dolomite emerald
 approved restore confirm "$ticket"
 
-soon '[12]' "CRL of key ca: the CA database is behind.*countersign ca crl --recover" cs doctor
+soon '[12]' "authority ca: the CA database is behind" cs doctor
+has said 'countersign ca crl --recover --key ca'
 says 6 'newest CRL does not, as after a restore' cs ca ocsp --all -o responses
 says 6 'is newer' cs ca crl --fetch -o ca.crl
 rm ca.crl

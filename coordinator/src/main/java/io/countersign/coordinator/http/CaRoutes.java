@@ -10,6 +10,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.server.Route;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.coordinator.internal.assessment.AcmeServerReport;
 import io.countersign.coordinator.internal.ca.CaDatabase;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CaStorage;
@@ -86,6 +87,9 @@ final class CaRoutes {
 
   record ValidationBody(Octets question) {}
 
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record ValidationView(List<ValidationRelay.Report> reports, @Nullable AcmeServerReport server) {}
+
   CaRoutes(CaService service, Ring ring, BodyReader bodies) {
     this.service = service;
     this.ring = ring;
@@ -103,7 +107,7 @@ final class CaRoutes {
             serial -> onGet(() -> certificate(key.get(), serial))),
         path("crl", () -> onGet(() -> crl(key.get()))),
         path("revocations", () -> onGet(() -> revocations(key.get()))),
-        path("validation", () -> onGet(() -> validation(key.get(), Octets.EMPTY))),
+        path("validation", () -> onGet(() -> readiness(request, requester, key.get()))),
         path("validation", () -> onPost(() -> validation(request, requester, key.get()))),
         path("chain", () -> onGet(() -> chain(key.get()))),
         path("chain", () -> onPost(() -> importChain(request, requester, key.get()))));
@@ -186,6 +190,24 @@ final class CaRoutes {
     return Problem.notYet("the CA database has no " + what + " for key " + key.name());
   }
 
+  /** An ACME server adds its report as a query, which a coordinator of release 0.3.0 ignores. */
+  private CompletionStage<HttpResponse> readiness(
+      HttpRequest request, String requester, Ring.KeySet key) {
+    Optional<String> until = request.getUri().query().get("tlsUntil");
+    if (until.isPresent()) {
+      requireRight(requester, key);
+      if (!until.get().matches("-?[0-9]{1,12}")) {
+        throw Problem.badRequest("tlsUntil is a time in seconds since 1970");
+      }
+      boolean selfSigned = request.getUri().query().get("selfSigned").orElse("").equals("true");
+      service
+          .acmeServers()
+          .heard(
+              key.name(), new AcmeServerReport(requester, Long.parseLong(until.get()), selfSigned));
+    }
+    return validation(key, Octets.EMPTY);
+  }
+
   private CompletionStage<HttpResponse> validation(
       HttpRequest request, String requester, Ring.KeySet key) {
     requireRight(requester, key);
@@ -206,7 +228,11 @@ final class CaRoutes {
     }
     return service
         .askValidators(terms, question)
-        .thenApply(reports -> Routes.ok(Map.of("reports", reports)));
+        .thenApply(
+            reports ->
+                Routes.ok(
+                    new ValidationView(
+                        reports, service.acmeServers().of(key.name()).orElse(null))));
   }
 
   private void requireRight(String requester, Ring.KeySet key) {

@@ -3,6 +3,7 @@ package io.countersign.coordinator.http;
 import static io.countersign.coordinator.http.Metrics.gauge;
 
 import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts;
 import io.countersign.coordinator.internal.ca.CaDatabase;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.status.Expiries;
@@ -36,7 +37,8 @@ final class ExpiryMetrics {
               crl -> {
                 TBSCertList fields = TbsCrl.ofSigned(crl.entry().der()).fields();
                 dates.thisUpdates().put(key.name(), seconds(fields.getThisUpdate()));
-                if (fields.getNextUpdate() != null) {
+                if (fields.getNextUpdate() != null
+                    && !AuthorityFacts.Terms.of(ring, key).isSshOnly()) {
                   dates.nextUpdates().put(key.name(), seconds(fields.getNextUpdate()));
                 }
               });

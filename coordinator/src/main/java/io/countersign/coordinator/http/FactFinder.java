@@ -6,8 +6,14 @@ import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts;
 import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.assessment.IssuerFindings;
+import io.countersign.coordinator.internal.ca.AuthoritySurvey;
+import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.custody.RecordProgress;
+import io.countersign.coordinator.internal.status.IssuerWatch;
+import io.countersign.protocol.evidence.Ring;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +41,14 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens) {
     CompletableFuture<List<String>> promised =
         orElse(RecordRoutes.progress(asker).thenApply(RecordProgress::bound), List.of());
     CompletableFuture<List<TokenView>> own = orElse(tokens.of(requester), List.of());
+    Ring ring = setup.ring().snapshot();
+    CompletionStage<AuthorityFacts> authorities =
+        AuthoritySurvey.of(CaService.get(asker.system()), ring);
+    List<IssuerFindings.Issuer> issuers =
+        IssuerWatch.get(asker.system()).issuers(IssuerFindings.identities(ring));
     return CompletableFuture.allOf(orders, promised, own)
-        .thenCompose(done -> with(requester, orders.join(), promised.join(), own.join()));
+        .thenCompose(done -> with(requester, orders.join(), promised.join(), own.join()))
+        .thenCombine(authorities, (facts, found) -> facts.with(found, issuers));
   }
 
   private CompletionStage<Facts> with(

@@ -32,6 +32,8 @@ public record Assessment(List<Margin> margins, List<Finding> findings) {
       findings.addAll(new DeviceFindings(shares.get(), orders).find());
       findings.addAll(new ApproverFindings(shares.get()).find());
     }
+    findings.addAll(AuthorityFindings.of(facts.authorities(), facts.now()));
+    findings.addAll(IssuerFindings.of(facts.issuers()));
     findings.addAll(BackupFindings.of(ring, shares));
     findings.addAll(ExpiryFindings.of(ring, facts.now(), shares));
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));

@@ -15,8 +15,24 @@ import java.util.Optional;
  * @param ring a snapshot
  * @param reports empty if no coordinator answers
  * @param tokens those of the requester who asks
+ * @param issuers one for each requester with OIDC tokens
  */
-public record Facts(Ring ring, Instant now, Optional<Reports> reports, List<TokenView> tokens) {
+public record Facts(
+    Ring ring,
+    Instant now,
+    Optional<Reports> reports,
+    List<TokenView> tokens,
+    AuthorityFacts authorities,
+    List<IssuerFindings.Issuer> issuers) {
+  /** Creates facts that leave authorities and issuers aside. */
+  public Facts(Ring ring, Instant now, Optional<Reports> reports, List<TokenView> tokens) {
+    this(ring, now, reports, tokens, AuthorityFacts.NONE, List.of());
+  }
+
+  public Facts with(AuthorityFacts authorities, List<IssuerFindings.Issuer> issuers) {
+    return new Facts(ring, now, reports, tokens, authorities, issuers);
+  }
+
   /**
    * What the coordinator knows of the nodes.
    *

@@ -63,6 +63,7 @@ public final class CaService implements akka.actor.Extension {
   private final Executor reader;
   private final Scheduler scheduler;
   private final Semaphore admitting = new Semaphore(ADMITTING_BYTES);
+  private final AcmeServers acmeServers = new AcmeServers(InstantSource.system());
   private volatile @Nullable GroupCommitter log;
   private volatile Optional<CrlExchange> devices = Optional.empty();
   private volatile Optional<ValidationRelay> validators = Optional.empty();
@@ -123,6 +124,10 @@ public final class CaService implements akka.actor.Extension {
                 scheduler.scheduleOnce(pause, task, ExecutionContexts.fromExecutor(Runnable::run)));
     validators = Optional.of(relay);
     return relay;
+  }
+
+  public AcmeServers acmeServers() {
+    return acmeServers;
   }
 
   public CompletionStage<List<ValidationRelay.Report>> askValidators(

@@ -45,7 +45,7 @@ public final class CaOperation<T> {
   private static final long PAUSE_MILLIS = 250;
 
   private final CaRing ring;
-  private final CaKey key;
+  private CaKey key;
   private final Plan<T> plan;
   private Optional<Path> file = Optional.empty();
   private SigningOptions options = SigningOptions.DEFAULT;
@@ -97,6 +97,7 @@ public final class CaOperation<T> {
    */
   public CaResult<T> run(Duration wait, Sink<T> sink) throws IOException, InterruptedException {
     Deadline end = Deadline.after(wait);
+    key = plan.signer().orElse(key);
     Optional<PendingFile> resumed = resume();
     for (int attempt = 1; ; attempt++) {
       Optional<T> finished = resumed.isPresent() ? Optional.empty() : plan.finished();

@@ -108,17 +108,26 @@ public final class CertificateAuthority implements AutoCloseable {
     return operation(
         "x509",
         new RootPlan(
-            database, Optional.of(Names.subject(subject)), lifetime, pathLength, serial(), clock));
+            ring,
+            database,
+            Optional.of(Names.subject(subject)),
+            lifetime,
+            pathLength,
+            serial(),
+            clock));
   }
 
   /**
-   * Gives a root a new certificate with the same name and key. What it has issued stays valid.
+   * Gives a CA a new certificate with the same name and key. What it has issued stays valid. For a
+   * subordinate, its parent must be a key of this ring. That signs, for at most as long as its own
+   * chain and limits allow, and the extensions stay.
    *
    * @param pathLength unchanged if empty
    */
   public CaOperation<X509Certificate> renew(Duration lifetime, OptionalInt pathLength) {
     return operation(
-        "x509", new RootPlan(database, Optional.empty(), lifetime, pathLength, serial(), clock));
+        "x509",
+        new RootPlan(ring, database, Optional.empty(), lifetime, pathLength, serial(), clock));
   }
 
   /** Makes a PKCS#10 request in DER for this key, for another CA to certify. */

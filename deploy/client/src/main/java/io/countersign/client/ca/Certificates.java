@@ -1,6 +1,8 @@
 package io.countersign.client.ca;
 
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.internal.Bound;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.text.Printable;
 import java.math.BigInteger;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DERSet;
 import org.bouncycastle.asn1.pkcs.Attribute;
 import org.bouncycastle.asn1.pkcs.CertificationRequestInfo;
@@ -150,12 +153,53 @@ final class Certificates {
         subject,
         request.key(),
         serial,
-        validity(issuer, options, early, now),
+        validity(issuer, options.lifetime(), options.profile().defaultLifetime(), early, now),
         extensions);
   }
 
+  /** Returns how long before now a certificate starts. Half of a limit is left for the approval. */
+  static Duration early(AccessPolicy.Limits limits) {
+    return Bound.MAX_BACKDATING
+        .in(limits)
+        .map(most -> Duration.ofSeconds(most).dividedBy(2))
+        .filter(half -> half.compareTo(BACKDATING) < 0)
+        .orElse(BACKDATING);
+  }
+
+  /**
+   * Repeats a subordinate's certificate with new dates, which end with its issuer's at the latest.
+   */
+  static byte[] renewed(
+      Issuer issuer,
+      X509Certificate present,
+      Duration lifetime,
+      BigInteger serial,
+      Duration early,
+      Instant now) {
+    TBSCertificate old = Der.structure(present).getTBSCertificate();
+    List<Extension> extensions = new ArrayList<>();
+    for (ASN1ObjectIdentifier id : old.getExtensions().getExtensionOIDs()) {
+      extensions.add(
+          id.equals(Extension.authorityKeyIdentifier)
+              ? issuer.authorityKeyIdentifier()
+              : old.getExtensions().getExtension(id));
+    }
+    return encode(
+        issuer.key(),
+        issuer.name(),
+        old.getSubject(),
+        old.getSubjectPublicKeyInfo(),
+        serial,
+        validity(issuer, Optional.empty(), lifetime, early, now),
+        extensions);
+  }
+
+  /**
+   * @param exact a lifetime that must fit into the issuer's
+   * @param otherwise one that is shortened if it does not
+   */
   private static Validity validity(
-      Issuer issuer, CertificateOptions options, Duration early, Instant now) {
+      Issuer issuer, Optional<Duration> exact, Duration otherwise, Duration early, Instant now) {
     Instant start = issuer.notBefore();
     Instant end = issuer.notAfter();
     require(
@@ -164,14 +208,12 @@ final class Certificates {
             .formatted(start, end));
     Instant earliest = now.minus(early).truncatedTo(ChronoUnit.SECONDS);
     Validity wanted =
-        Validity.of(
-            start.isAfter(earliest) ? start : earliest,
-            options.lifetime().orElse(options.profile().defaultLifetime()));
+        Validity.of(start.isAfter(earliest) ? start : earliest, exact.orElse(otherwise));
     if (!wanted.notAfter().isAfter(end)) {
       return wanted;
     }
     require(
-        options.lifetime().isEmpty(),
+        exact.isEmpty(),
         "the certificate would outlive the CA's chain, which ends at %s: ask for at most %d days"
             .formatted(end, Duration.between(wanted.notBefore(), end).toDays()));
     return new Validity(wanted.notBefore(), end);

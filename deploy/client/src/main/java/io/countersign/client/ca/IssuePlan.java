@@ -54,12 +54,7 @@ record IssuePlan(
     Optional<NameConstraints> inherited =
         NameLimits.of(ring.limits(database.key().name())).constraints();
     Issuer issuer = database.issuer();
-    // Half of the limit is left for the approval.
-    Duration early =
-        maxBackdating()
-            .map(most -> most.dividedBy(2))
-            .filter(half -> half.compareTo(Certificates.BACKDATING) < 0)
-            .orElse(Certificates.BACKDATING);
+    Duration early = Certificates.early(ring.limits(database.key().name()));
     byte[] content =
         Certificates.issued(issuer, inherited, request, withUrls(), serial, early, clock.instant());
     profile.policies().check(issuer, notes);

@@ -13,6 +13,11 @@ interface Plan<T> {
   /** Returns the inputs by name. A frozen request is resumed only with the same ones. */
   Map<String, String> subject();
 
+  /** Returns the key that signs, if it is not the CA's own. */
+  default Optional<CaKey> signer() throws InterruptedException {
+    return Optional.empty();
+  }
+
   /** Returns the result if nothing has to be signed. It is called before each {@link #prepare}. */
   default Optional<T> finished() throws InterruptedException {
     return Optional.empty();

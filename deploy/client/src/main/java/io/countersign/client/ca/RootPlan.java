@@ -13,12 +13,13 @@ import java.util.function.Consumer;
 import org.bouncycastle.asn1.x500.X500Name;
 
 /**
- * Makes a key's self-signed certificate.
+ * Makes a key's self-signed certificate, or has its parent in the ring renew a subordinate's.
  *
  * @param subjectName empty to renew the present certificate, whose name stays byte for byte
  * @param pathLength if empty, unlimited for a new root and unchanged for a renewed one
  */
 record RootPlan(
+    CaRing ring,
     CaDatabase database,
     Optional<X500Name> subjectName,
     Duration lifetime,
@@ -40,8 +41,39 @@ record RootPlan(
         pathLength.isPresent() ? "" + pathLength.getAsInt() : "");
   }
 
+  private Optional<Parent> parent() throws InterruptedException {
+    return subjectName.isPresent() ? Optional.empty() : Parent.of(ring, database.issuer());
+  }
+
+  @Override
+  public Optional<CaKey> signer() throws InterruptedException {
+    return parent().map(parent -> parent.issuer().key());
+  }
+
+  private Prepared renewal(Parent parent) throws InterruptedException {
+    if (pathLength.isPresent()) {
+      throw new IllegalArgumentException(
+          "a subordinate keeps its path length: change it with 'ca issue' and 'ca import'");
+    }
+    Issuer present = database.issuer();
+    byte[] content =
+        Certificates.renewed(
+            parent.issuer(),
+            present.certificate(),
+            parent.allowed(lifetime),
+            serial,
+            Certificates.early(parent.limits()),
+            clock.instant());
+    String name = "intermediate certificate for " + Names.text(present.name());
+    return Plan.item(parent.issuer().key(), name, "x509", content, Map.of());
+  }
+
   @Override
   public List<Prepared> prepare(Consumer<String> notes) throws InterruptedException {
+    Optional<Parent> parent = parent();
+    if (parent.isPresent()) {
+      return List.of(renewal(parent.get()));
+    }
     X500Name name;
     OptionalInt length = pathLength;
     if (subjectName.isPresent()) {
@@ -53,11 +85,6 @@ record RootPlan(
       name = subjectName.get();
     } else {
       Issuer issuer = database.issuer();
-      if (!database.key().signed(Der.of(issuer.certificate()))) {
-        throw new IllegalArgumentException(
-            "key %s is a subordinate CA: renew it with 'ca csr' and 'ca import'"
-                .formatted(database.key().name()));
-      }
       name = issuer.name();
       if (length.isEmpty() && issuer.pathLength() != Integer.MAX_VALUE) {
         length = OptionalInt.of(issuer.pathLength());
@@ -82,14 +109,16 @@ record RootPlan(
   public X509Certificate finish(
       List<Prepared> items, List<byte[]> signatures, Consumer<String> notes)
       throws InterruptedException {
-    X509Certificate root = Der.certificate(Der.signed(items.get(0).content(), signatures.get(0)));
+    X509Certificate signed = Der.certificate(Der.signed(items.get(0).content(), signatures.get(0)));
     Optional<Issuer> stored = database.findIssuer();
     if (subjectName.isEmpty() || stored.isEmpty()) {
-      database.store(Issuer.of(database.key(), List.of(root)));
-    } else if (!stored.get().certificate().equals(root)) {
+      database.store(
+          Issuer.of(
+              database.key(), parent().map(one -> one.chainOf(signed)).orElse(List.of(signed))));
+    } else if (!stored.get().certificate().equals(signed)) {
       throw exists(stored.get());
     }
-    return root;
+    return signed;
   }
 
   private static IllegalArgumentException exists(Issuer issuer) {

@@ -110,7 +110,24 @@ class CertificateAuthorityTest {
         "forbid DNS:a.example.org",
         () -> done(sub.issue(KEY.withSubject("CN=a.example.org"), SERVER)));
     refused("allows no CA below", () -> done(sub.issue(KEY.withSubject("CN=Third"), INTERMEDIATE)));
-    refused("is a subordinate", () -> done(sub.renew(WEEK, OptionalInt.empty())));
+  }
+
+  @Test
+  void anExpiredSubordinateIsRenewedByItsParentWithItsConstraints() throws Exception {
+    CertificateOptions narrow =
+        INTERMEDIATE.withPermittedDomains(List.of("example.com")).withLifetime(WEEK);
+    X509Certificate first =
+        done(ca.issue(ca.requestFor("sub").withSubject("CN=Sub"), narrow)).get(0);
+    CertificateAuthority sub = on("sub", 10);
+    refused("keeps its path length", () -> done(sub.renew(WEEK, OptionalInt.of(0))));
+
+    X509Certificate renewed = done(sub.renew(Duration.ofDays(1000), OptionalInt.empty()));
+
+    assertThat(sub.chain()).containsExactly(renewed, root);
+    assertThat(renewed.getNotAfter()).isEqualTo(root.getNotAfter());
+    assertThat(Der.structure(renewed).getTBSCertificate().getExtensions())
+        .isEqualTo(Der.structure(first).getTBSCertificate().getExtensions());
+    assertThat(done(sub.issue(KEY.withSubject("CN=a.example.com"), SERVER))).hasSize(3);
   }
 
   @Test

@@ -84,6 +84,11 @@ public final class ApiClient {
     return new Submitter(coordinators, pending, clock);
   }
 
+  /** Returns this client's connections. The type is internal. */
+  public Coordinators connections() {
+    return coordinators;
+  }
+
   <T> T ask(Coordinators.Call<T> call) throws InterruptedException {
     return translating(() -> coordinators.call(call));
   }

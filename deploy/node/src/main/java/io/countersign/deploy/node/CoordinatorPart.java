@@ -10,6 +10,7 @@ import akka.stream.javadsl.Tcp.ServerBinding;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import io.countersign.client.internal.OidcIssuer;
 import io.countersign.coordinator.Coordinator;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorLimits;
@@ -21,6 +22,7 @@ import io.countersign.coordinator.http.HttpApi;
 import io.countersign.coordinator.http.HttpSetup;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
+import io.countersign.coordinator.internal.status.IssuerWatch;
 import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.coordinator.journal.SyncedJournal;
 import io.countersign.coordinator.shared.Database;
@@ -221,6 +223,7 @@ final class CoordinatorPart implements NodePart {
       if (database.isPresent()) {
         CaService.get(system).adopt(config.journal());
       }
+      IssuerWatch.get(system).use(issuer -> OidcIssuer.keys(issuer, Duration.ofSeconds(5)));
       answers = HttpApi.serving(system, coordinator, http(), keys.agreement());
     }
 

@@ -41,7 +41,8 @@ public final class RevocationRule {
 
   /** Returns the next step after a refusal. */
   public static String remedy(String key) {
-    return "run 'countersign ca crl --recover --key %s'".formatted(key);
+    return "run 'countersign ca crl --recover --key %s', with --ssh for an OpenSSH CA"
+        .formatted(key);
   }
 
   /**

@@ -64,6 +64,7 @@ final class AcmeRoutes {
         new WebRoute("HEAD", "/new-nonce", 0, call -> withNonce(empty(200))),
         WebRoute.get("/new-nonce", call -> withNonce(empty(204))),
         metrics.route(),
+        metrics.healthRoute(),
         WebRoute.get(
             "/",
             call ->

@@ -5,9 +5,11 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.publish.ServerMetrics;
 import io.countersign.admin.internal.publish.ServerParts;
+import io.countersign.admin.internal.survey.AuthoritySurvey;
 import io.countersign.client.ca.CertificateAuthority;
-import io.countersign.client.ca.internal.acme.AcmeException;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.coordinator.internal.assessment.AcmeServerReport;
+import io.countersign.coordinator.internal.assessment.AuthorityFindings;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.PrivateFiles;
@@ -30,7 +32,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -161,12 +162,16 @@ public final class AcmeServer implements AutoCloseable {
         UPKEEP,
         metrics,
         () -> {
+          AcmeServerReport own =
+              new AcmeServerReport(
+                  access.requester(), tls.notAfter().getEpochSecond(), settings.tls().isEmpty());
+          metrics.found(
+              AuthorityFindings.of(
+                  new AuthoritySurvey(access.coordinators(), access.ring(), UPKEEP)
+                      .ofAcmeServer(key, own),
+                  clock.instant()));
           issuing.refresh();
-          Instant unused = routes.orders().chainEnd(clock.instant());
-          Optional<AcmeException> problem = issuing.readiness().problem(issuing.terms());
-          if (problem.isPresent()) {
-            throw problem.get();
-          }
+          AcmeTerms unused = issuing.terms();
         });
   }
 

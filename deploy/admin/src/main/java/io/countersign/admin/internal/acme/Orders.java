@@ -118,7 +118,7 @@ final class Orders {
   }
 
   /** Returns the end of the CA's chain, and throws if that leaves no time for an order. */
-  Instant chainEnd(Instant now) {
+  private Instant chainEnd(Instant now) {
     Instant chainEnd =
         ring.chain().stream()
             .map(one -> one.getNotAfter().toInstant())

@@ -51,11 +51,6 @@ final class RingIssuing implements Issuing {
     chain = ca.chain();
   }
 
-  ValidatorReports readiness() throws InterruptedException {
-    return ValidatorReports.read(
-        access.coordinators().get(ValidatorReports.path(key), Duration.ZERO));
-  }
-
   @Override
   public AcmeTerms terms() {
     return AcmeTerms.of(access.ring(), key)

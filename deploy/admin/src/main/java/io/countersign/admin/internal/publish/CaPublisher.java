@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.publish;
 
 import io.countersign.admin.internal.ca.OcspFolder;
+import io.countersign.admin.internal.survey.AuthoritySurvey;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.CrlOptions;
 import io.countersign.client.ca.OcspResponse;
@@ -10,6 +11,8 @@ import io.countersign.client.ca.RevocationReason;
 import io.countersign.client.ca.internal.acme.IssuerName;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts;
+import io.countersign.coordinator.internal.assessment.AuthorityFindings;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
@@ -40,6 +43,7 @@ import java.util.stream.Stream;
  */
 public final class CaPublisher {
 
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
   private static final Duration OCSP_LIFETIME = Duration.ofDays(7);
 
   private final RingAccess access;
@@ -97,6 +101,19 @@ public final class CaPublisher {
   /** Returns true in the first half of a period. */
   static boolean isFresh(Instant from, Instant until, Instant now) {
     return now.isBefore(from.plus(Duration.between(from, until).dividedBy(2)));
+  }
+
+  /** Judges what is served, by the rules that {@code status} applies. */
+  void assess() throws InterruptedException {
+    AuthorityFacts.Served served =
+        encodedCrl
+            .map(AuthorityFacts.Served::of)
+            .orElseGet(() -> AuthorityFacts.Served.none("has no CRL yet"));
+    metrics.found(
+        AuthorityFindings.of(
+            new AuthoritySurvey(access.coordinators(), access.ring(), PATIENCE)
+                .ofPublisher(key, served),
+            clock.instant()));
   }
 
   List<WebRoute> routes() {

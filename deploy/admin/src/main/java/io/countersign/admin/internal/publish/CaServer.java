@@ -5,8 +5,8 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts;
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.doctor.internal.Publication;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.web.internal.Refusal;
@@ -68,8 +68,9 @@ public final class CaServer implements AutoCloseable {
               metrics,
               clock));
     }
+    List<ServerMetrics> all = List.copyOf(publishers.keySet());
     List<WebRoute> routes =
-        new ArrayList<>(List.of(ServerMetrics.route(List.copyOf(publishers.keySet()))));
+        new ArrayList<>(List.of(ServerMetrics.route(all), ServerMetrics.healthRoute(all)));
     publishers.values().forEach(one -> routes.addAll(one.routes()));
     WebServer server =
         parts.add(WebServer.protocol(listen, Optional.empty(), routes, Refusal::reply, clock));
@@ -77,6 +78,7 @@ public final class CaServer implements AutoCloseable {
         (metrics, publisher) -> {
           parts.repeat("updating the CRL", PAUSE, metrics, publisher::updateCrl);
           parts.repeat("updating OCSP responses", PAUSE, metrics, publisher::updateOcsp);
+          parts.repeat("the check of the ring", PAUSE.multipliedBy(2), metrics, publisher::assess);
         });
     keys.forEach(
         key ->
@@ -95,7 +97,8 @@ public final class CaServer implements AutoCloseable {
     }
     List<String> keys =
         wanted.isEmpty()
-            ? Publication.urls(access.ring()).stream()
+            ? AuthorityFacts.keys(access.ring()).stream()
+                .flatMap(key -> AuthorityFacts.Terms.of(access.ring(), key).urls().stream())
                 .map(CaUrls::key)
                 .filter(
                     key -> RequesterRights.hasKey(access.ring().policy(), access.requester(), key))

@@ -2,6 +2,8 @@ package io.countersign.admin.internal.publish;
 
 import io.countersign.admin.Listener;
 import io.countersign.client.internal.Deadline;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingMetric;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.internal.text.Causes;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -34,6 +37,9 @@ public final class ServerMetrics {
 
   /** How long each kind of upkeep counts as working, so that one that hangs is noticed. */
   private final Map<String, Deadline> working = new ConcurrentHashMap<>();
+
+  /** Empty until the first assessment. */
+  private volatile Optional<List<Finding>> findings = Optional.empty();
 
   /**
    * @param known the events, which start at zero
@@ -70,6 +76,36 @@ public final class ServerMetrics {
     }
   }
 
+  /** Replaces the findings, and prints those that are new. */
+  public void found(List<Finding> now) {
+    List<Finding> before = findings.orElse(List.of());
+    findings = Optional.of(now);
+    now.stream()
+        .filter(one -> !before.contains(one))
+        .forEach(one -> listener.progress("warning: " + one.subject() + ": " + one.sentence()));
+  }
+
+  private boolean isHealthy() {
+    return working.values().stream().noneMatch(Deadline::hasPassed)
+        && findings
+            .filter(all -> all.stream().allMatch(one -> one.state() == Finding.State.ADVICE))
+            .isPresent();
+  }
+
+  public WebRoute healthRoute() {
+    return healthRoute(List.of(this));
+  }
+
+  static WebRoute healthRoute(List<ServerMetrics> all) {
+    return WebRoute.get(
+        "/health",
+        call -> {
+          boolean healthy = all.stream().allMatch(ServerMetrics::isHealthy);
+          Reply answer = Reply.json(Map.of("healthy", healthy));
+          return new Reply(healthy ? 200 : 503, answer.type(), answer.body());
+        });
+  }
+
   public WebRoute route() {
     return route(List.of(this));
   }
@@ -88,11 +124,7 @@ public final class ServerMetrics {
     CounterSnapshot.Builder counters = CounterSnapshot.builder().name(all.get(0).prefix + "events");
     Map<String, GaugeSnapshot.Builder> byName = new HashMap<>();
     for (ServerMetrics one : all) {
-      one.set(
-          "healthy",
-          one.working.isEmpty() || one.working.values().stream().anyMatch(Deadline::hasPassed)
-              ? 0
-              : 1);
+      one.set("healthy", one.isHealthy() ? 1 : 0);
       one.events.forEach(
           (event, count) ->
               counters.dataPoint(
@@ -112,6 +144,9 @@ public final class ServerMetrics {
     }
     MetricSnapshots.Builder snapshots = MetricSnapshots.builder().metricSnapshot(counters.build());
     byName.values().forEach(gauge -> snapshots.metricSnapshot(gauge.build()));
+    snapshots.metricSnapshot(
+        FindingMetric.of(
+            all.stream().flatMap(one -> one.findings.orElse(List.of()).stream()).toList()));
     return snapshots.build();
   }
 }

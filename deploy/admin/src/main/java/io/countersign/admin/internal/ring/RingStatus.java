@@ -27,6 +27,7 @@ import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -43,6 +44,9 @@ public record RingStatus(
     List<CopyState> copies,
     RunningBuilds running,
     Assessment assessment) {
+  /** What takes longer is shown as unknown, and left to {@code doctor}. */
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
   public static RingStatus read(Session session, RingFolder folder, Listener listener)
       throws InterruptedException {
     Facts facts =
@@ -50,6 +54,7 @@ public record RingStatus(
             session.api(),
             session.ring(),
             Clock.systemUTC(),
+            PATIENCE,
             () -> fetchRecords(session, listener));
     Facts.Reports reports = facts.reports().orElseThrow();
     StatusView status = reports.status();

@@ -15,6 +15,7 @@ import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,9 @@ import java.util.Optional;
  * empty if there is none.
  */
 record RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
+  /** Longer than the coordinator waits for a device or a validator. */
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
   static RequesterCheck of(RingFolder folder, Clock clock) throws InterruptedException {
     List<Diagnosis> parts = new ArrayList<>();
     try {
@@ -49,18 +53,10 @@ record RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
   private static Facts facts(ApiClient api, Ring ring, Clock clock, List<Diagnosis> parts)
       throws InterruptedException {
     try {
-      Facts facts = RingFacts.read(api, ring, clock, () -> catchUp(api, ring));
+      Facts facts = RingFacts.read(api, ring, clock, PATIENCE, () -> catchUp(api, ring));
       parts.add(
           Diagnoses.good(
               "coordinator", facts.reports().orElseThrow().status().coordinator() + " answers"));
-      parts.addAll(CaCheck.of(api, ring));
-      Publication.of(api, ring, /* fetch= */ true, clock.instant())
-          .forEach(
-              one ->
-                  parts.add(
-                      Diagnoses.of(
-                          one.subject(), one.works() ? Verdict.GOOD : Verdict.AWAY, one.text())));
-      parts.addAll(IssuerCheck.of(ring));
       return facts;
     } catch (ApiException e) {
       parts.add(Diagnoses.of("coordinator", Verdict.AWAY, String.valueOf(e.getMessage())));

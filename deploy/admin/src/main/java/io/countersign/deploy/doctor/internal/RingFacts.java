@@ -1,13 +1,17 @@
 package io.countersign.deploy.doctor.internal;
 
+import io.countersign.admin.internal.survey.AuthoritySurvey;
+import io.countersign.admin.internal.survey.IssuerSurvey;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.assessment.IssuerFindings;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.protocol.evidence.Ring;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,7 +25,11 @@ public final class RingFacts {
     void run() throws InterruptedException;
   }
 
-  public static Facts read(ApiClient api, Ring ring, Clock clock, CatchUp catchUp)
+  /**
+   * @param patience for the facts about authorities, and again for those about OIDC issuers
+   */
+  public static Facts read(
+      ApiClient api, Ring ring, Clock clock, Duration patience, CatchUp catchUp)
       throws InterruptedException {
     StatusView status = api.status();
     if (ring.sequence() < status.record()) {
@@ -37,7 +45,12 @@ public final class RingFacts {
             detailed && serves ? api.custody().orders() : List.of(),
             serves ? promised(api, ring) : List.of());
     return new Facts(
-        ring.snapshot(), clock.instant(), Optional.of(reports), serves ? api.tokens() : List.of());
+        ring.snapshot(),
+        clock.instant(),
+        Optional.of(reports),
+        serves ? api.tokens() : List.of(),
+        new AuthoritySurvey(api.connections(), ring, patience).all(),
+        IssuerSurvey.of(IssuerFindings.identities(ring), patience));
   }
 
   /** Returns what is known while no coordinator answers. */

@@ -21,6 +21,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -139,6 +140,20 @@ public final class WebCertificate implements Supplier<SSLContext> {
       }
     }
     return context;
+  }
+
+  /** Returns the earliest end in the chain that clients get now, apart from a root's. */
+  public synchronized Instant notAfter() {
+    SSLContext unused = get();
+    List<X509Certificate> all = chain.stream().map(X509Certificate.class::cast).toList();
+    return all.stream()
+        .filter(
+            one ->
+                one.equals(all.get(0))
+                    || !one.getSubjectX500Principal().equals(one.getIssuerX500Principal()))
+        .map(one -> one.getNotAfter().toInstant())
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
   }
 
   /** Returns a new context if the chain is not the one in use. */

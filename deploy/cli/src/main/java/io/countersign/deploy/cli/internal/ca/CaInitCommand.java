@@ -8,6 +8,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.internal.x509.ChainCertificates;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -40,7 +41,8 @@ final class CaInitCommand implements Callable<Integer> {
 
   @Option(
       names = "--renew",
-      description = "Give an existing root a new certificate with the same name and key.")
+      description =
+          "Give a root, or a subordinate of another key of this ring, a new certificate with the same name and key.")
   private boolean renew;
 
   @Option(
@@ -84,7 +86,7 @@ final class CaInitCommand implements Callable<Integer> {
               target,
               root -> CertificateText.pem(List.of(root)));
       result.value().map(CertificateText::sentence).ifPresent(Console::say);
-      if (result.value().isPresent()) {
+      if (result.value().filter(one -> ChainCertificates.isIssuedBy(one, one)).isPresent()) {
         options.rootKeyAdvice().ifPresent(Console::say);
       }
       return CaSigning.report(result, output, options.json(), CertificateText::fields);

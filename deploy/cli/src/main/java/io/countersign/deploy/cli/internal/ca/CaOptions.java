@@ -3,14 +3,17 @@ package io.countersign.deploy.cli.internal.ca;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.client.ca.CrlOptions;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.internal.Bound;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -41,6 +44,18 @@ final class CaOptions {
           : Optional.of(
               "recommended for a root key, so that its shares open only with their approvers' cards: countersign key settings %s --unlock request"
                   .formatted(key));
+    }
+  }
+
+  /** Returns the usual lifetime of a CRL, or the key's limit if that is less. */
+  Duration crlLifetime() throws IOException {
+    Duration usual = CrlOptions.DEFAULT.lifetime();
+    try (Session session = Session.open(ring.existing())) {
+      return Bound.MAX_CRL_VALIDITY
+          .in(session.ring().policy().limits(key))
+          .map(Duration::ofSeconds)
+          .filter(most -> most.compareTo(usual) < 0)
+          .orElse(usual);
     }
   }
 

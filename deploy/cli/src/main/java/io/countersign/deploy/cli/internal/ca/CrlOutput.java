@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -40,10 +41,10 @@ final class CrlOutput {
   @Option(
       names = "--days",
       paramLabel = "DAYS",
-      defaultValue = "30",
       converter = DurationConverter.Days.class,
-      description = "Time until the CRL's next update (default: 30; a unit such as 12h works too).")
-  private Duration lifetime = Duration.ZERO;
+      description =
+          "Time until the CRL's next update (default: 30, or the key's max-crl-validity if that is less; a unit such as 12h works too).")
+  private @Nullable Duration days;
 
   @Option(
       names = "--der",
@@ -74,6 +75,7 @@ final class CrlOutput {
       List<Path> inputs,
       Function<CrlOptions, CaOperation<RevocationList>> operation)
       throws IOException, InterruptedException {
+    Duration lifetime = days == null ? options.crlLifetime() : days;
     if (ssh) {
       KrlFile krl = krl(options, inputs);
       return report(

@@ -8,11 +8,9 @@ import io.countersign.deploy.cli.internal.options.PlainArguments;
 import io.countersign.deploy.cli.internal.options.PlainCommand;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.doctor.internal.Publication;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.internal.SharedProcess;
-import java.time.Clock;
 import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -50,10 +48,6 @@ public final class StatusCommand implements PlainCommand {
         print(found, session);
       }
       Consumer<String> out = options.json() ? Console::say : Console::print;
-      Publication.of(session.api(), found.ring(), /* fetch= */ false, Clock.systemUTC().instant())
-          .forEach(
-              one ->
-                  out.accept((one.works() ? "" : "warning: ") + one.subject() + ": " + one.text()));
       if (options.json()) {
         findings(found).forEach(out);
       }

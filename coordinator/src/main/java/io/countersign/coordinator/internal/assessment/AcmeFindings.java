@@ -1,0 +1,95 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Acme;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The rules for the validators and the server of an ACME key. */
+final class AcmeFindings {
+  private static final Duration NOTICE = Duration.ofDays(14);
+
+  private AcmeFindings() {}
+
+  static List<Finding> of(String key, Observed<Acme> fact, Instant now) {
+    if (fact.value().isEmpty()) {
+      return List.of(
+          Finding.of(
+              "validators-unknown",
+              AuthorityFindings.subject(key),
+              State.UNKNOWN,
+              "it is unknown whether its validators are ready (" + fact.why() + ")"));
+    }
+    Acme acme = fact.value().get();
+    return Stream.of(validators(key, acme), server(key, acme.server(), now))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  /** A spare validator that is merely down has the finding of any other node. */
+  private static Optional<Finding> validators(String key, Acme acme) {
+    boolean enough = acme.ready() >= acme.needed();
+    if (enough && acme.refusing().isEmpty()) {
+      return Optional.empty();
+    }
+    List<Step> cure = new ArrayList<>();
+    acme.refusing()
+        .forEach((node, why) -> cure.add(Step.byHand("correct validator.conf: " + why).at(node)));
+    acme.silent().forEach(node -> cure.add(Step.byHand("start " + node).at(node)));
+    if (acme.possible() < acme.needed()) {
+      cure.add(
+          Step.byHand("give more devices a quorum of machine approvers, as in docs/sign/acme.md")
+              .administered());
+    }
+    return Optional.of(
+        new Finding(
+            enough ? "validator-unready" : "validators-too-few",
+            AuthorityFindings.subject(key),
+            enough ? State.ADVICE : State.NEEDS_STEP,
+            "%s (for %d devices; an order needs %d)"
+                .formatted(
+                    enough ? "not all validators are ready" : "too few validators are ready",
+                    acme.ready(),
+                    acme.needed()),
+            cure));
+  }
+
+  private static Optional<Finding> server(
+      String key, Optional<AcmeServerReport> report, Instant now) {
+    String subject = "ACME server of " + key;
+    if (report.isEmpty()) {
+      return Optional.of(
+          Finding.of(
+              "acme-server-silent",
+              subject,
+              State.UNKNOWN,
+              "it has not reported, so it may be down, or its certificate may have expired",
+              Step.byHand(
+                  "keep 'countersign serve acme --key %s' of this release running"
+                      .formatted(key))));
+    }
+    Instant end = Instant.ofEpochSecond(report.get().tlsUntil());
+    boolean expired = end.isBefore(now);
+    boolean selfSigned = report.get().selfSigned();
+    if (!expired && (selfSigned || now.plus(NOTICE).isBefore(end))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Finding.of(
+            expired ? "acme-tls-expired" : "acme-tls-expiring",
+            subject,
+            expired ? State.NEEDS_STEP : State.ADVICE,
+            expired
+                ? "its own TLS certificate expired at " + end + ", so no client connects"
+                : "its own TLS certificate expires at " + end,
+            Step.byHand(
+                    selfSigned
+                        ? "read in its output why it cannot renew it"
+                        : "put a new certificate into the file of --tls-certificate; it needs no restart")
+                .at(report.get().requester())));
+  }
+}

@@ -1,0 +1,210 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Authority;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Crl;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Served;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Stored;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Terms;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.protocol.evidence.internal.CaUrls;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The rules for authorities: their database and CRLs here, their chains and ACME by delegation. */
+public final class AuthorityFindings {
+  private AuthorityFindings() {}
+
+  public static List<Finding> of(AuthorityFacts facts, Instant now) {
+    List<Finding> all = new ArrayList<>();
+    database(facts).ifPresent(all::add);
+    all.addAll(ChainFindings.of(facts.authorities(), now));
+    for (Authority one : facts.authorities()) {
+      // Until the database has caught up, the devices refuse any other cure for the CRL.
+      behind(one).or(() -> uncertified(one)).or(() -> crl(one, now)).ifPresent(all::add);
+      unknowns(one).ifPresent(all::add);
+      if (one.chain().isPresent()) {
+        one.acme().ifPresent(acme -> all.addAll(AcmeFindings.of(one.key(), acme, now)));
+      }
+    }
+    return all;
+  }
+
+  static String subject(String key) {
+    return "authority " + key;
+  }
+
+  /** Returns a command that the key signs for. */
+  static Step signing(String key, String... command) {
+    return Step.run(command).approvedBy("the approvers of key " + key);
+  }
+
+  private static Optional<Finding> database(AuthorityFacts facts) {
+    if (facts.databaseFails()) {
+      return Optional.of(
+          Finding.of(
+              "ca-database-away",
+              "CA database",
+              State.NEEDS_STEP,
+              "it cannot be read, so no certificate or CRL is signed",
+              Step.byHand("repair its disk or PostgreSQL: the coordinator's log names the cause")));
+    }
+    return facts.authorities().stream()
+        .map(Authority::stored)
+        .filter(stored -> stored.value().isEmpty())
+        .findFirst()
+        .map(
+            stored ->
+                Finding.of(
+                    "ca-database-unknown",
+                    "CA database",
+                    State.UNKNOWN,
+                    "the ends of chains and CRLs are unknown (" + stored.why() + ")"));
+  }
+
+  private static Optional<Finding> behind(Authority one) {
+    List<String> ahead = one.ahead().flatMap(Observed::value).orElse(List.of());
+    if (ahead.isEmpty() || one.stored().value().isEmpty()) {
+      return Optional.empty();
+    }
+    String key = one.key();
+    List<String> purposes = one.terms().purposes();
+    boolean lost = purposes.contains("x509") && one.chain().isEmpty();
+    List<Step> cure = new ArrayList<>();
+    if (lost) {
+      cure.add(Step.byHand("put a published copy of its certificate and its issuers' into CHAIN"));
+      cure.add(Step.run("ca", "import", "CHAIN", "--key", key));
+    }
+    if (one.terms().isSshOnly()) {
+      cure.add(signing(key, "ca", "crl", "--ssh", "--recover", "--key", key));
+    } else {
+      cure.add(signing(key, "ca", "crl", "--recover", "--key", key));
+      if (one.terms().urls().isEmpty()) {
+        cure.add(publish(key));
+      }
+      if (purposes.contains("ssh")) {
+        cure.add(Step.run("ca", "crl", "--ssh", "--fetch", "--key", key));
+      }
+    }
+    if (purposes.contains("ssh")) {
+      cure.add(Step.byHand("copy " + key + ".krl to your SSH servers"));
+    }
+    return Optional.of(
+        new Finding(
+            lost ? "ca-database-lost" : "ca-database-behind",
+            subject(key),
+            State.NEEDS_STEP,
+            "the CA database %sis behind %s, as after a restore, so they refuse to revoke"
+                .formatted(lost ? "has lost its certificate and " : "", String.join(", ", ahead)),
+            cure));
+  }
+
+  /** Any other key may sign certificates without being a CA of this ring. */
+  private static Optional<Finding> uncertified(Authority one) {
+    if (one.stored().value().isEmpty() || one.chain().isPresent() || !one.terms().acme()) {
+      return Optional.empty();
+    }
+    String key = one.key();
+    return Optional.of(
+        Finding.of(
+            "ca-certificate-missing",
+            subject(key),
+            State.NEEDS_STEP,
+            "this ACME key has no certificate, so no order succeeds",
+            signing(
+                "ROOT",
+                "ca",
+                "issue",
+                "--key",
+                "ROOT",
+                "--for-key",
+                key,
+                "--profile",
+                "intermediate",
+                "--subject",
+                "NAME",
+                "-o",
+                key + ".pem")));
+  }
+
+  private static Optional<Finding> crl(Authority one, Instant now) {
+    Terms terms = one.terms();
+    Optional<Served> served = one.served().flatMap(Observed::value);
+    if (one.stored().value().isEmpty()) {
+      return served.flatMap(Served::crl).flatMap(crl -> dates(terms, crl, now));
+    }
+    if (!terms.signsCrls() || terms.isSshOnly() || one.chain().isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Crl> newest = one.stored().value().flatMap(Stored::crl);
+    if (newest.isEmpty()) {
+      return terms.urls().map(urls -> unpublished(urls, "has no CRL, because none is signed yet"));
+    }
+    Optional<Finding> dates = dates(terms, newest.get(), now);
+    if (dates.filter(found -> found.state().isFault()).isPresent()) {
+      return dates;
+    }
+    return served
+        .filter(found -> !found.crl().equals(newest))
+        .map(found -> found.crl().isEmpty() ? found.problem() : "is not the ring's newest CRL")
+        .flatMap(problem -> terms.urls().map(urls -> unpublished(urls, problem)))
+        .or(() -> dates);
+  }
+
+  /** A publisher replaces a CRL at half of its life, so one in its last third is overdue. */
+  private static Optional<Finding> dates(Terms terms, Crl crl, Instant now) {
+    Instant until = crl.until().orElse(Instant.MAX);
+    if (crl.until().isEmpty()
+        || now.isBefore(until.minus(Duration.between(crl.from(), until).dividedBy(3)))) {
+      return Optional.empty();
+    }
+    String key = terms.key();
+    boolean expired = !now.isBefore(until);
+    return Optional.of(
+        new Finding(
+            expired ? "crl-expired" : "crl-expiring",
+            subject(key),
+            expired ? State.NEEDS_STEP : State.ADVICE,
+            expired
+                ? "its CRL expired at " + until + ", so verifiers reject its certificates"
+                : "its CRL expires at " + until,
+            List.of(
+                signing(key, "ca", "crl", "--key", key),
+                terms.urls().map(AuthorityFindings::serve).orElseGet(() -> publish(key)))));
+  }
+
+  private static Finding unpublished(CaUrls urls, String problem) {
+    return Finding.of(
+        "crl-unpublished",
+        subject(urls.key()),
+        State.NEEDS_STEP,
+        urls.crl() + " " + problem,
+        serve(urls));
+  }
+
+  private static Step serve(CaUrls urls) {
+    return Step.byHand(
+        "keep 'countersign serve ca --key %s' running at %s, and read its output"
+            .formatted(urls.key(), urls.base()));
+  }
+
+  private static Step publish(String key) {
+    return Step.byHand("publish " + key + ".crl");
+  }
+
+  private static Optional<Finding> unknowns(Authority one) {
+    if (one.stored().value().isEmpty()) {
+      return Optional.empty();
+    }
+    return why(one.ahead())
+        .map(why -> "its revocations were not compared with the devices' (" + why + ")")
+        .or(() -> why(one.served()).map(why -> "its published CRL was not read (" + why + ")"))
+        .map(text -> Finding.of("crl-unknown", subject(one.key()), State.UNKNOWN, text));
+  }
+
+  private static <T> Optional<String> why(Optional<Observed<T>> fact) {
+    return fact.filter(one -> one.value().isEmpty()).map(Observed::why);
+  }
+}

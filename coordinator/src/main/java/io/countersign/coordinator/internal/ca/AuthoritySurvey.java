@@ -1,0 +1,121 @@
+package io.countersign.coordinator.internal.ca;
+
+import io.countersign.coordinator.internal.assessment.AuthorityFacts;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Acme;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Authority;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Stored;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Terms;
+import io.countersign.coordinator.internal.assessment.Observed;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.AcmeTerms;
+import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Collects the facts about authorities that a coordinator has. It fetches no published CRL. */
+public final class AuthoritySurvey {
+  /** Well below the time that a scrape may take. */
+  private static final long SECONDS = 4;
+
+  private final CaService service;
+  private final Ring ring;
+  private volatile boolean databaseFails;
+
+  private AuthoritySurvey(CaService service, Ring ring) {
+    this.service = service;
+    this.ring = ring;
+  }
+
+  /** Returns a stage that never fails. What does not come in time is unknown. */
+  public static CompletionStage<AuthorityFacts> of(CaService service, Ring ring) {
+    AuthoritySurvey survey = new AuthoritySurvey(service, ring);
+    List<CompletableFuture<Authority>> all =
+        AuthorityFacts.keys(ring).stream().map(survey::authority).toList();
+    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            done ->
+                new AuthorityFacts(
+                    all.stream().map(CompletableFuture::join).toList(), survey.databaseFails));
+  }
+
+  private CompletableFuture<Authority> authority(Ring.KeySet key) {
+    Terms terms = Terms.of(ring, key);
+    CompletableFuture<Observed<Stored>> stored =
+        bounded(service.lookUp(database -> Observed.of(stored(database, key))));
+    Optional<CompletableFuture<Observed<List<String>>>> ahead =
+        terms.signsCrls()
+            ? Optional.of(bounded(service.standings(key).thenApply(AuthoritySurvey::ahead)))
+            : Optional.empty();
+    Optional<CompletableFuture<Observed<Acme>>> acme =
+        AcmeTerms.of(ring, key.name()).map(this::acme);
+    return CompletableFuture.allOf(
+            Stream.of(Optional.of(stored), ahead, acme)
+                .flatMap(Optional::stream)
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            done ->
+                new Authority(
+                    terms,
+                    stored.join(),
+                    ahead.map(CompletableFuture::join),
+                    Optional.empty(),
+                    acme.map(CompletableFuture::join)));
+  }
+
+  private Stored stored(CaDatabase database, Ring.KeySet key) throws IOException {
+    return new Stored(
+        database.chain(key).map(chain -> AuthorityFacts.Chain.of(chain.certificates(), ring)),
+        database.crl(key).map(crl -> AuthorityFacts.Crl.of(crl.entry().der())));
+  }
+
+  private static Observed<List<String>> ahead(Map<String, Optional<CrlExchange.Standing>> all) {
+    if (all.values().stream().allMatch(Optional::isEmpty)) {
+      return Observed.unknown("no device answers");
+    }
+    return Observed.of(
+        all.entrySet().stream()
+            .filter(
+                device ->
+                    device
+                        .getValue()
+                        .filter(one -> one.ahead() || !one.missing().isEmpty())
+                        .isPresent())
+            .map(Map.Entry::getKey)
+            .toList());
+  }
+
+  private CompletableFuture<Observed<Acme>> acme(AcmeTerms terms) {
+    return bounded(
+        service
+            .askValidators(terms, Octets.EMPTY)
+            .thenApply(
+                reports -> {
+                  Map<String, String> answers = new HashMap<>();
+                  reports.forEach(
+                      one -> answers.put(one.node(), Acme.answer(one.error(), one.detail())));
+                  return Observed.of(
+                      Acme.of(terms, answers, service.acmeServers().of(terms.key().name())));
+                }));
+  }
+
+  private <T> CompletableFuture<Observed<T>> bounded(CompletionStage<Observed<T>> fact) {
+    return fact.exceptionally(
+            failure -> {
+              if (failure.getCause() instanceof UncheckedIOException) {
+                databaseFails = true;
+              }
+              return Observed.unknown(Causes.of(failure));
+            })
+        .toCompletableFuture()
+        .completeOnTimeout(Observed.unknown("no answer in time"), SECONDS, TimeUnit.SECONDS);
+  }
+}

@@ -1,0 +1,33 @@
+package io.countersign.admin.internal.survey;
+
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Served;
+import io.countersign.coordinator.internal.assessment.Observed;
+import io.countersign.protocol.internal.policy.LargeContent;
+import io.countersign.protocol.internal.text.Printable;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.URLConnection;
+import java.time.Duration;
+
+/** Fetches a CRL as a verifier does. */
+final class PublishedCrl {
+  private PublishedCrl() {}
+
+  static Observed<Served> at(String url, Duration timeout) {
+    try {
+      URLConnection connection = URI.create(url).toURL().openConnection();
+      connection.setConnectTimeout((int) timeout.toMillis());
+      connection.setReadTimeout((int) timeout.toMillis());
+      try (InputStream in = connection.getInputStream()) {
+        return Observed.of(Served.of(Octets.of(in.readNBytes(2 * LargeContent.MAX_BYTES))));
+      }
+    } catch (SocketTimeoutException e) {
+      return Observed.unknown("no answer in time");
+    } catch (IOException | IllegalArgumentException e) {
+      return Observed.of(Served.none("cannot be fetched (" + Printable.cause(e) + ")"));
+    }
+  }
+}
