@@ -37,3 +37,6 @@ signs --evidence
 for signed in "$file" "$work/early"; do must cs verify "$signed" "$signed.sig" --evidence "$signed.evidence"; done
 cs key public main | cmp - "$public_key"
 must cs audit verify "$nodes/../removed/basalt" --witness "$nodes/coordinator"
+# With the lost amber's share it could sign in the last epoch, so the next step's revocations need its confirmation.
+start_nodes dolomite
+await_up dolomite
