@@ -113,6 +113,8 @@ public final class OwnerConsent {
   public static boolean widens(Ring ring, Configuration other) {
     RingView view = ring.view();
     return !Widening.builds(view, other).isEmpty()
+        || (view.formatVersion >= Versions.PROOFS
+            && !Widening.requestingCards(view, other).isEmpty())
         || other.keyRecords().stream()
             .flatMap(key -> ring.key(key.name()).stream())
             .anyMatch(key -> !key.deleted() && !Widening.of(view, other, key.record()).isEmpty());

@@ -93,8 +93,10 @@ public record AppliedStatement(
    * one under an order that started from a later one.
    */
   private static List<String> movedOn(Ring ring, Ring.KeySet key, Ring.KeySet epoch) {
-    if (KeyEpochs.former(ring, key).stream()
-        .noneMatch(later -> KeyEpochs.epoch(later) > KeyEpochs.epoch(epoch))) {
+    // The record no longer says who acknowledged the last epoch of a replaced key.
+    if (!ring.keys().contains(key)
+        || KeyEpochs.former(ring, key).stream()
+            .noneMatch(later -> KeyEpochs.epoch(later) > KeyEpochs.epoch(epoch))) {
       return List.of();
     }
     List<String> absent = KeyEpochs.absent(ring, key.name());

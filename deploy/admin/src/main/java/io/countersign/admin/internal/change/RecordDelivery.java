@@ -20,6 +20,7 @@ import io.countersign.protocol.reshare.internal.AppliedStatement;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -188,7 +189,8 @@ public final class RecordDelivery {
           throw e;
         }
       }
-      awaited = awaited(session.ring().snapshot(), statements);
+      Ring ring = session.ring().snapshot();
+      awaited = awaited(ring, withdrawals.keysThatCouldSign(ring), statements);
       if (awaited.isEmpty() || deadline.hasPassed()) {
         break;
       }
@@ -199,7 +201,7 @@ public final class RecordDelivery {
             session
                 .listener()
                 .progress(
-                    "key %s could still sign without this change, because %s have not confirmed it: start or upgrade them, then repeat this command"
+                    "key %s could still sign without this change, because %s have not confirmed it: start or upgrade them, or revoke those that are gone, then repeat this command"
                         .formatted(key, String.join(", ", devices))));
     if (awaited.isEmpty()) {
       withdrawals.confirmed(session.ring());
@@ -213,12 +215,13 @@ public final class RecordDelivery {
   }
 
   /** Returns, for each key that could sign under an earlier record, the devices that are silent. */
-  static Map<String, List<String>> awaited(Ring ring, List<AppliedStatement> statements) {
+  static Map<String, List<String>> awaited(
+      Ring ring, Collection<Ring.KeySet> keys, List<AppliedStatement> statements) {
     List<AppliedStatement> valid = statements.stream().filter(one -> one.isValid(ring)).toList();
     Map<String, List<String>> byKey = new TreeMap<>();
-    for (Ring.KeySet key : ring.keys()) {
+    for (Ring.KeySet key : keys) {
       List<String> silent = AppliedStatement.awaited(ring, key, valid);
-      if (!key.deleted() && !silent.isEmpty()) {
+      if (!silent.isEmpty()) {
         byKey.put(key.name(), silent);
       }
     }

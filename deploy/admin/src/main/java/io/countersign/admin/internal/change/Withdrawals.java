@@ -13,11 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the records that take access away. A coordinator gains by withholding such a record, so
  * devices must confirm it. The requester stores the hash of the last record up to which nothing is
- * left to confirm.
+ * left to confirm, and on further lines the serials of the keys that were retired by then.
  */
 final class Withdrawals {
   private final Path file;
@@ -33,6 +35,7 @@ final class Withdrawals {
     return OwnerConsent.widens(ring, before)
         || before.record().parties().stream().anyMatch(party -> hasEnded(party, ring))
         || before.record().agents().stream().anyMatch(card -> hasEnded(card, ring))
+        || ring.retiredKeys().stream().anyMatch(key -> isInUse(key, before))
         || before.keyRecords().stream().anyMatch(key -> hasLostPurposes(key, ring))
         || is.machines().stream().anyMatch(machine -> getsFirstRules(machine.name(), before))
         || !was.delegations().revoked().containsAll(is.delegations().revoked());
@@ -59,6 +62,10 @@ final class Withdrawals {
                         && is.notAfter() >= was.notAfter());
   }
 
+  private static boolean isInUse(Ring.KeySet key, Configuration content) {
+    return content.key(key.name()).filter(key.record()::equals).isPresent();
+  }
+
   private static boolean hasLostPurposes(KeyRecord was, Ring ring) {
     return ring.key(was.name())
         .filter(
@@ -79,9 +86,8 @@ final class Withdrawals {
    * @param texts all of the ring's records
    */
   boolean areUnconfirmed(Ring ring, List<String> texts) throws IOException {
-    String confirmed =
-        Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-    if (confirmed.equals(ring.hash().hex())) {
+    List<String> confirmed = lines();
+    if (confirmed.contains(ring.hash().hex())) {
       return false;
     }
     Ring earlier = Ring.pinned(texts.get(0), ring.genesis());
@@ -89,13 +95,29 @@ final class Withdrawals {
     for (String text : texts.subList(1, texts.size())) {
       Configuration before = earlier.configuration();
       earlier.take(earlier.next(text));
-      open = !confirmed.equals(earlier.hash().hex()) && (open || since(before, earlier));
+      open = !confirmed.contains(earlier.hash().hex()) && (open || since(before, earlier));
     }
     return open;
   }
 
+  /** A deleted or replaced key still signs at the devices that lack that record. */
+  List<Ring.KeySet> keysThatCouldSign(Ring ring) throws IOException {
+    List<String> confirmed = lines();
+    return Stream.concat(
+            ring.retiredKeys().stream().filter(key -> !confirmed.contains(key.serial())),
+            ring.keys().stream().filter(key -> !key.deleted()))
+        .toList();
+  }
+
+  private List<String> lines() throws IOException {
+    return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+  }
+
   /** Notes that nothing is left to confirm up to the ring's current record. */
   void confirmed(Ring ring) throws IOException {
-    PrivateFiles.replace(file, ring.hash().hex());
+    Stream<String> retired = ring.retiredKeys().stream().map(Ring.KeySet::serial);
+    PrivateFiles.replace(
+        file,
+        Stream.concat(Stream.of(ring.hash().hex()), retired).collect(Collectors.joining("\n")));
   }
 }

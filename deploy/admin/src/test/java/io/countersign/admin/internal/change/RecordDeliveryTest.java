@@ -26,10 +26,12 @@ class RecordDeliveryTest {
 
     for (AppliedStatement second :
         List.of(first, earlier, statement("device-2", TestRing.COORDINATOR))) {
-      assertThat(RecordDelivery.awaited(ring, List.of(first, second)))
+      assertThat(RecordDelivery.awaited(ring, ring.keys(), List.of(first, second)))
           .containsEntry(TestRing.MAIN, List.of("device-2", "device-3"));
     }
-    assertThat(RecordDelivery.awaited(ring, List.of(first, statement("device-2", "device-2"))))
+    assertThat(
+            RecordDelivery.awaited(
+                ring, ring.keys(), List.of(first, statement("device-2", "device-2"))))
         .isEmpty();
   }
 
@@ -38,9 +40,13 @@ class RecordDeliveryTest {
     made.take(ring, RingChange.of(ring).revoke("device-2"));
     AppliedStatement first = statement("device-1", "device-1");
 
-    assertThat(RecordDelivery.awaited(ring, List.of(first, statement("device-2", "device-2"))))
+    assertThat(
+            RecordDelivery.awaited(
+                ring, ring.keys(), List.of(first, statement("device-2", "device-2"))))
         .containsEntry(TestRing.MAIN, List.of("device-3"));
-    assertThat(RecordDelivery.awaited(ring, List.of(first, statement("device-3", "device-3"))))
+    assertThat(
+            RecordDelivery.awaited(
+                ring, ring.keys(), List.of(first, statement("device-3", "device-3"))))
         .isEmpty();
   }
 
@@ -51,7 +57,8 @@ class RecordDeliveryTest {
     new TestPeople(made).take(ring, RingChange.of(ring).reshare(TestRing.MAIN, 3, holders));
     resharing.commit(ring, TestRing.MAIN);
 
-    assertThat(RecordDelivery.awaited(ring, List.of(statement("device-1", "device-1"))))
+    assertThat(
+            RecordDelivery.awaited(ring, ring.keys(), List.of(statement("device-1", "device-1"))))
         .containsEntry(TestRing.MAIN, List.of("device-2", "device-3"));
   }
 

@@ -8,6 +8,8 @@ import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
@@ -59,6 +61,7 @@ class WithdrawalsTest {
       assertThat(withdraws(change().revoke(name))).as(name).isTrue();
     }
     assertThat(withdraws(change().deleteKey(TestRing.MAIN))).isTrue();
+    assertThat(Withdrawals.since(ring.configuration(), ring)).isFalse();
   }
 
   @Test
@@ -89,6 +92,49 @@ class WithdrawalsTest {
             new OidcIdentity(jobs.issuer(), jobs.keys(), Map.of("repository_id", "7")));
 
     assertThat(withdraws(change().policy(policy -> policy.with(is)))).isTrue();
+  }
+
+  @Test
+  void soDoesACardThatMayNoLongerRequest() {
+    RingChange served =
+        new TestDelegation(people, ring)
+            .addServed(change(), "ada", "agents-1", List.of("device-1"));
+    people.takeInVersion4(ring, served);
+    people.takeInVersion4(ring, TestPeople.link(ring, "ada"));
+    Configuration linked = ring.configuration();
+    assertThat(Withdrawals.since(linked, ring)).isFalse();
+
+    people.takeInVersion4(ring, TestPeople.link(ring, ""));
+
+    assertThat(Withdrawals.since(linked, ring)).isTrue();
+  }
+
+  @Test
+  void soDoesANewAdminKey() {
+    assertThat(withdraws(newAdminKey())).isTrue();
+    assertThat(Withdrawals.since(ring.configuration(), ring)).isFalse();
+  }
+
+  private RingChange newAdminKey() {
+    List<String> agents = ring.record().agents().stream().map(RingRecord.AgentEntry::name).toList();
+    return FurtherKey.of(ring, RingRecord.SWA, "admin")
+        .addedTo(MADE, ring, agents, MADE.identity(TestRing.REQUESTER));
+  }
+
+  @Test
+  void aRetiredKeyCouldSignUntilItsDevicesHaveConfirmedOnce(@TempDir Path folder)
+      throws IOException {
+    Withdrawals withdrawals = new Withdrawals(folder);
+    withdrawals.confirmed(ring);
+    withdraws(change().deleteKey(TestRing.MAIN));
+    withdraws(newAdminKey());
+    assertThat(withdrawals.keysThatCouldSign(ring)).hasSize(3).containsAll(ring.retiredKeys());
+    assertThat(RecordDelivery.awaited(ring, withdrawals.keysThatCouldSign(ring), List.of()))
+        .containsOnlyKeys(TestRing.MAIN, RingRecord.SWA);
+
+    withdrawals.confirmed(ring);
+
+    assertThat(withdrawals.keysThatCouldSign(ring)).containsExactly(ring.swa());
   }
 
   @Test
