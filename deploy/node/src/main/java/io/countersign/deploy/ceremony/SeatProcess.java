@@ -1,7 +1,6 @@
 package io.countersign.deploy.ceremony;
 
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.device.ceremony.SeatInput;
@@ -90,7 +89,7 @@ public final class SeatProcess implements AutoCloseable {
         say,
         clock,
         TABLE_IS_GONE,
-        SoftwareHash.ofThisProcess(),
+        CeremonySoftware.ofThisProcess(),
         ScryptCost.DEFAULT);
   }
 
