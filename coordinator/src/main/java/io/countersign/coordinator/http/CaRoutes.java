@@ -11,6 +11,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.server.Route;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.coordinator.internal.assessment.AcmeServerReport;
+import io.countersign.coordinator.internal.ca.AcmeIssuer;
 import io.countersign.coordinator.internal.ca.CaDatabase;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CaStorage;
@@ -226,13 +227,36 @@ final class CaRoutes {
     if (question.length() > QUESTION_BYTES_MAX) {
       throw Problem.badRequest("a question has at most " + QUESTION_BYTES_MAX + " bytes");
     }
-    return service
-        .askValidators(terms, question)
+    return issuerChecked(key, question)
+        .thenCompose(checked -> service.askValidators(terms, checked))
         .thenApply(
             reports ->
                 Routes.ok(
                     new ValidationView(
                         reports, service.acmeServers().of(key.name()).orElse(null))));
+  }
+
+  private CompletionStage<Octets> issuerChecked(Ring.KeySet key, Octets question) {
+    Optional<AcmeIssuer> named = refusing(() -> AcmeIssuer.in(question));
+    if (named.isEmpty()) {
+      return CompletableFuture.completedFuture(question);
+    }
+    return lookUp(database -> database.chain(key).orElseThrow(() -> absent(key, "chain")))
+        .thenApply(
+            chain ->
+                refusing(
+                    () -> {
+                      named.get().requireOf(chain);
+                      return question;
+                    }));
+  }
+
+  private static <T> T refusing(Supplier<T> check) {
+    try {
+      return check.get();
+    } catch (EvidenceException e) {
+      throw Problem.refused(e, Optional.empty());
+    }
   }
 
   private void requireRight(String requester, Ring.KeySet key) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.coordinator.Rings;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.x509.Certificates;
@@ -25,7 +26,9 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.bouncycastle.asn1.x509.CRLReason;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +101,28 @@ class CaDatabaseTest {
     sign(crl(9, 12, 11, 10));
     sign(crl(TestCrls.UNNUMBERED));
     assertThat(newest()).isEqualTo(9);
+  }
+
+  @Test
+  void anAcmeServerMustNameTheIssuerOfTheChain() throws IOException {
+    Octets root = signRoot();
+    KeyChain chain = database.chain(KEY).orElseThrow();
+    Function<Octets, AcmeIssuer> asked =
+        issuer ->
+            AcmeIssuer.in(Octets.of(Json.write(Map.of("step", "finalize", "issuer", issuer))))
+                .orElseThrow();
+    byte[] signedAgain = root.toByteArray();
+    signedAgain[signedAgain.length - 1] ^= 1;
+    var leaf = input(leaf(10, VALID));
+    Octets otherName =
+        leaf.finished(leaf.certificate().orElseThrow().getSignature(), SIGNATURE).der();
+
+    asked.apply(Octets.of(signedAgain)).requireOf(chain);
+    assertThatThrownBy(() -> asked.apply(otherName).requireOf(chain))
+        .hasMessageContaining("another issuer");
+    assertThatThrownBy(() -> asked.apply(SIGNATURE).requireOf(chain))
+        .hasMessageContaining("cannot be read");
+    assertThat(AcmeIssuer.in(Octets.of(Json.write(Map.of("step", "challenge"))))).isEmpty();
   }
 
   @Test

@@ -143,6 +143,14 @@ public final class HostileServer {
       assertThat(reports.problem(ring.terms()).orElseThrow().status()).isEqualTo(400);
     }
     assertThat(ring.ask(honest).problem(ring.terms())).isEmpty();
+    var underTheRoot =
+        new ValidatorQuestion.Finalize(
+            order,
+            honest.account(),
+            honest.message(),
+            CaPublisher.der(ring.chain().get(1)),
+            honest.statements());
+    assertThatThrownBy(() -> ring.ask(underTheRoot)).hasMessageContaining("another issuer");
     refused(
         "the victim's certificate with another key",
         "x509",
