@@ -6,6 +6,7 @@ import io.countersign.admin.internal.policy.Names;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Services;
+import io.countersign.protocol.internal.link.RetiredLinkKeys;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -41,6 +42,18 @@ public final class EngineChanges {
         all.engine(Names.one(updater.ring(), "engine", name, known)).orElseThrow();
     return updater.apply(
         ring -> put(ring, engine.removedNow()), "the engine " + name + " is removed");
+  }
+
+  /** Retires a set of link keys for good, whatever store a service gets later. */
+  public static ChangeResult retireLinkKeys(RingUpdater updater, String domain, String fingerprint)
+      throws IOException, InterruptedException {
+    if (!fingerprint.matches("[0-9a-f]{64}")) {
+      throw Names.mistake(
+          "the fingerprint must be the 64 hex digits that 'countersign service key rotate-link --finish' prints");
+    }
+    Services.Engine entry =
+        RetiredLinkKeys.entry(Names.domain(updater.ring(), domain).name(), fingerprint);
+    return updater.apply(ring -> put(ring, entry), "no restore brings these link keys back");
   }
 
   static RingChange put(Ring ring, Services.Engine engine) {

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.ChangedApprovers;
 import io.countersign.protocol.evidence.internal.LimitTerms;
+import io.countersign.protocol.internal.link.RetiredLinkKeys;
 import io.countersign.protocol.internal.unwrap.DomainRoots;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
@@ -198,6 +199,11 @@ final class Entries {
                 entry("party", node.name()).put("domain whose root key it gets", node.domain()));
     for (Services.Engine engine : all.engines()) {
       if (DomainRoots.isEntry(all, engine)) {
+        continue;
+      }
+      if (RetiredLinkKeys.isEntry(engine)) {
+        entry("retirement", "of the link keys " + engine.fingerprint())
+            .put("domain", engine.domain());
         continue;
       }
       entry("engine", engine.name())

@@ -42,6 +42,9 @@ public final class ReleaseActs {
   /** The public link keys, each a JWK as JSON text. */
   public record PublicKeys(List<String> keys) {}
 
+  /** The newest keys, and the fingerprint of the set that the last rotation dropped, or empty. */
+  record Rotated(List<String> keys, String dropped) {}
+
   private final LifeCycle life;
   private final Audit audit;
   private final Clock clock;
@@ -68,22 +71,24 @@ public final class ReleaseActs {
     return life.withKeys(
         unsealed -> {
           Storage rows = unsealed.keys().rows(Catalogue.OWNER);
+          LinkKeys.dropRetired(rows, life.ring().services());
           LinkKeys.provide(rows, RSA_BITS, () -> write("link-keys-created", by, Map.of()));
           return newest(rows);
         });
   }
 
-  private PublicKeys rotate(Caller by, boolean finish) {
+  private Rotated rotate(Caller by, boolean finish) {
     return life.withKeys(
         unsealed -> {
           Storage rows = unsealed.keys().rows(Catalogue.OWNER);
+          LinkKeys.dropRetired(rows, life.ring().services());
           Runnable logged = () -> write("link-keys-rotated", by, Map.of("finish", finish));
           if (finish) {
             LinkKeys.finishRotation(rows, logged);
           } else {
             LinkKeys.beginRotation(rows, RSA_BITS, logged);
           }
-          return newest(rows);
+          return new Rotated(newest(rows).keys(), LinkKeys.dropped(rows).orElse(""));
         });
   }
 
@@ -140,6 +145,7 @@ public final class ReleaseActs {
     return life.withKeys(
         unsealed -> {
           Storage rows = unsealed.keys().rows(Catalogue.OWNER);
+          LinkKeys.dropRetired(rows, life.ring().services());
           return act.apply(
               new Catalogue(rows, product, Catalogue.issuer(life.ring(), product), clock.instant()),
               rows);

@@ -50,6 +50,7 @@ record LinkRoute(LifeCycle service, Audit audit, Metrics metrics, Clock clock, R
     try (LifeCycle.Admission admission = service.admit()) {
       Product product = service.policy().product(path[0]);
       Storage rows = admission.unsealed().keys().rows(Catalogue.OWNER);
+      LinkKeys.dropRetired(rows, service.ring().services());
       Catalogue catalogue =
           new Catalogue(rows, product, Catalogue.issuer(service.ring(), product), clock.instant());
       byte[] reply =

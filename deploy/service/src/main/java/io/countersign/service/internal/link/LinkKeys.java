@@ -11,12 +11,18 @@ import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.internal.link.LinkKey;
+import io.countersign.protocol.internal.link.RetiredLinkKeys;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.storage.Storage;
 import java.text.ParseException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The keys of a domain's link, each for one use. They are read for each call, so that none outlasts
@@ -82,6 +88,42 @@ public final class LinkKeys {
     }
   }
 
+  /**
+   * Drops the sets that the record has retired, and those before them, which a restored store may
+   * have. The next set takes over if the store has it.
+   */
+  public static void dropRetired(Storage rows, Services services) {
+    Set<String> retired =
+        services.engines().stream()
+            .filter(RetiredLinkKeys::isEntry)
+            .map(Services.Engine::fingerprint)
+            .collect(Collectors.toSet());
+    while (!retired.isEmpty()) {
+      Optional<Storage.Row> row = rows.get(ROW);
+      Optional<Storage.Row> next = row.flatMap(one -> rows.get(parse(one).successor()));
+      if (row.isEmpty()
+          || Stream.concat(row.stream(), next.stream())
+              .map(one -> RetiredLinkKeys.fingerprint(parse(one).jose().getKeyID()))
+              .noneMatch(retired::contains)) {
+        return;
+      }
+      if (next.isPresent()) {
+        rows.put(ROW, row.get().version(), next.get().value().toByteArray());
+      } else {
+        rows.delete(ROW, row.get().version());
+      }
+    }
+  }
+
+  /** Returns the fingerprint of the set that the last finished rotation dropped. */
+  public static Optional<String> dropped(Storage rows) {
+    Octets current = current(rows).value();
+    return rows.list(AFTER).stream()
+        .filter(row -> row.value().equals(current))
+        .map(row -> RetiredLinkKeys.fingerprint(row.name().substring(AFTER.length())))
+        .findFirst();
+  }
+
   public static LinkKeys read(Storage rows) {
     return parse(current(rows));
   }
@@ -103,7 +145,7 @@ public final class LinkKeys {
                 new ServiceException(
                     409,
                     "no-link-keys",
-                    "the service has no link keys yet: run 'countersign release trust-service'"));
+                    "the service has no link keys in force: run 'countersign release trust-service'"));
   }
 
   private static LinkKeys parse(Storage.Row row) {

@@ -11,6 +11,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.admin.ReleaseActs;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,13 +55,19 @@ final class LinkCommands {
 
     @Override
     ExitCode run(OperatorClient service) throws InterruptedException {
-      return print(
-          service.post(
-              "rotate-link", new ReleaseActs.Rotation(finish), ReleaseActs.PublicKeys.class),
-          List.of(
-              finish
-                  ? "only the newest link keys serve"
-                  : "new link keys serve beside the old: hand them out with 'countersign release trust-service'"));
+      // A service of release 0.3.0 does not say what it dropped.
+      Map<?, ?> answer = service.post("rotate-link", new ReleaseActs.Rotation(finish), Map.class);
+      List<String> text = new ArrayList<>();
+      text.add(
+          finish
+              ? "only the newest link keys serve"
+              : "new link keys serve beside the old: hand them out with 'countersign release trust-service'");
+      if (finish && answer.get("dropped") instanceof String dropped && !dropped.isEmpty()) {
+        text.add(
+            "so that no restore brings the old ones back, an administrator runs: countersign service key retire-link "
+                + dropped);
+      }
+      return print(answer, text);
     }
   }
 
