@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { verifyJob } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/job.js';
 import { readJson } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/json.js';
 import { parseJws } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/jws.js';
+import { identityAt, jobRequest } from './mock-job.js';
 
 // A request that Java's MockIssuer made.
 const { genesis, identity, request: text } = JSON.parse(readFileSync(new URL('job-request.json', import.meta.url), 'utf8'));
@@ -21,7 +23,19 @@ test('expired, foreign and reused tokens are refused', async () => {
   await assert.rejects(under({ issuer: 'https://other.example' }), /another issuer/);
   await assert.rejects(under({ claims: { repository: 'acme/ap' } }), /another repository/);
   await assert.rejects(under({ keys: { mock: `ff${identity.keys.mock.slice(2)}` } }), /not proved|not valid/);
-  await assert.rejects(verifyJob(jws, request, identity, '0'.repeat(64)), /not for this ring/);
+  await assert.rejects(verifyJob(jws, request, identity, '0'.repeat(64)), /another ring/);
+  await assert.rejects(under({ claims: { aud: `countersign:${genesis}:*` } }), /another ring or key/);
   await assert.rejects(verifyJob(jws, { ...request, notBefore: request.notBefore + 300 }, identity, genesis), /expired/);
   await assert.rejects(verifyJob({ ...jws, text: text.replace('.', '.AAAA') }, request, identity, genesis), /does not verify/);
+});
+
+test('a token that names a key serves only that key', async () => {
+  const issuer = generateKeyPairSync('rsa', { modulusLength: 2048 });
+  const binding = { ...identityAt(issuer), claims: { aud: `countersign:${genesis}:*` } };
+  const verified = (named) => {
+    const signed = parseJws(jobRequest(issuer, genesis, request, (own) => ({ aud: `countersign:${genesis}:${named ?? own}` })), 'request', 12_288);
+    return verifyJob(signed, readJson('request', signed.payload), binding, genesis);
+  };
+  assert.ok(await verified());
+  await assert.rejects(verified('0'.repeat(64)), /another ring or key/);
 });

@@ -24,12 +24,14 @@ function proof(modulus, signature, statement) {
   return [challenges, ...masks.map((mask, at) => octets((mask * power(integer(signature), challenges.readUInt16BE(2 * at))) % n))];
 }
 
-/** Signs a request as a job of branch main. `claims` replace those of its token. */
+/** Signs a request as a job of branch main. `claims` replace those of its token, and may be a function of its key's hash. */
 export function jobRequest(issuer, pin, payload, claims) {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const usual = { iss: ISSUER, aud: `countersign:${pin}`, iat: payload.notBefore, exp: payload.notBefore + 300, ref: 'refs/heads/main' };
-  const token = [json({ alg: 'RS256', kid: 'one' }), json({ ...usual, ...REQUIRED, ...claims })];
-  const statement = Buffer.concat([publicKey.export({ type: 'spki', format: 'der' }), ...token.flatMap((part) => [octets(part.length, 2), part])]);
+  const spki = publicKey.export({ type: 'spki', format: 'der' });
+  const other = typeof claims === 'function' ? claims(hash(spki).toString('hex')) : claims;
+  const token = [json({ alg: 'RS256', kid: 'one' }), json({ ...usual, ...REQUIRED, ...other })];
+  const statement = Buffer.concat([spki, ...token.flatMap((part) => [octets(part.length, 2), part])]);
   const issued = sign('sha256', Buffer.from(compact(...token)), issuer.privateKey);
   const credential = Buffer.concat([statement, ...proof(modulusOf(issuer), issued, statement)]);
   const nonce = hash(json({ ...payload, nonce: '0'.repeat(32) }), credential).toString('hex', 0, 16);

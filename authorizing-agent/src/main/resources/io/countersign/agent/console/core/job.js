@@ -106,7 +106,10 @@ async function signerOf(jws, identity) {
 export async function verifyJob(jws, { nonce, notBefore, notAfter }, identity, genesis) {
   const claims = await signerOf(jws, identity);
   const audiences = [claims.aud].flat();
-  check(audiences.length === 1 && audiences[0] === `countersign:${genesis}`, 'oidc:audience', 'the token is not for this ring');
+  const plain = `countersign:${genesis}`;
+  const key = jws.signature.slice(SIGNATURE_BYTES, SIGNATURE_BYTES + KEY_BYTES);
+  const audience = identity.claims.aud === `${plain}:*` ? `${plain}:${hex(await sha256(key))}` : plain;
+  check(audiences.length === 1 && audiences[0] === audience, 'oidc:audience', 'the token is for another ring or key');
   for (const [name, wanted] of Object.entries(identity.claims)) {
     const value = textOf(claimAt(claims, name));
     check(wanted.endsWith('*') ? value.startsWith(wanted.slice(0, -1)) : value === wanted, 'oidc:claim', `the token has another ${name}`);

@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,12 +29,14 @@ import java.util.TreeMap;
  *
  * @param claims each as {@code NAME=VALUE}
  * @param keyFile the issuer's JWK Set; absent to fetch it
+ * @param bindKey whether a token must name the job's temporary key; absent to leave that as it is
  */
 public record OidcRequester(
     String name,
     String issuer,
     Optional<Path> keyFile,
     List<String> claims,
+    Optional<Boolean> bindKey,
     String person,
     List<String> keys) {
   /** Issuers that anyone can use, where a branch's name alone identifies nobody. */
@@ -60,10 +63,17 @@ public record OidcRequester(
     require(OidcIssuer.isSecure(issuer), "--oidc-issuer must be an https:// URL");
     Map<String, String> required = required(updater.ring());
     OidcIdentity identity = new OidcIdentity(issuer, issuerKeys(), required);
+    Octets genesis = updater.ring().genesis();
+    boolean binds = JobCredential.bindsKey(identity, genesis);
     return updater.apply(
         ring -> change(ring, identity),
-        "requester %s accepts tokens with the audience %s"
-            .formatted(name, JobCredential.audience(updater.ring().genesis())));
+        binds
+            ? List.of(
+                "Its jobs must fetch their tokens themselves, as on GitHub Actions. Clients and nodes of release 0.3.0 refuse them.")
+            : List.of(),
+        "requester %s accepts tokens with the audience %s%s"
+            .formatted(
+                name, JobCredential.audience(genesis), binds ? ":HASH-OF-THE-JOB'S-KEY" : ""));
   }
 
   private Map<String, String> issuerKeys() throws IOException, InterruptedException {
@@ -79,7 +89,7 @@ public record OidcRequester(
     }
   }
 
-  private Map<String, String> required(Ring ring) {
+  Map<String, String> required(Ring ring) {
     Map<String, String> required = new TreeMap<>();
     for (String claim : claims) {
       String[] parts = claim.split("=", 2);
@@ -92,9 +102,18 @@ public record OidcRequester(
           .filter(old -> old.issuer().equals(issuer))
           .ifPresent(old -> required.putAll(old.claims()));
     }
+    Map.Entry<String, String> binding = JobCredential.keyBinding(ring.genesis());
+    boolean given = required.remove(binding.getKey(), binding.getValue());
     require(
         !required.isEmpty() && (!SHARED.contains(issuer) || namesOwner(required)),
         "any project of this issuer could ask: name yours with --oidc-claim repository_id=ID (GitHub) or project_id=ID (GitLab)");
+    if (bindKey.orElse(
+        given
+            || JobRequests.identity(ring.policy(), name)
+                .filter(old -> JobCredential.bindsKey(old, ring.genesis()))
+                .isPresent())) {
+      required.put(binding.getKey(), binding.getValue());
+    }
     return required;
   }
 

@@ -11,6 +11,7 @@ import io.countersign.client.internal.RingAccess;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.tls.CardTls;
+import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
@@ -35,6 +36,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
@@ -46,6 +48,11 @@ public record OidcSession(RingAccess access, Listener listener) implements Signi
   private static final Path FOLDER = Path.of("");
 
   private record Keys(List<String> moduli) {}
+
+  /** Gets the token of a job that has this temporary key. */
+  private interface Tokens {
+    String of(IdentityPublicKey key) throws IOException, InterruptedException;
+  }
 
   /** A job's temporary key with its credential. */
   private record Job(JobCredential credential, IdentitySigner key) {
@@ -86,18 +93,43 @@ public record OidcSession(RingAccess access, Listener listener) implements Signi
       Listener listener)
       throws IOException, InterruptedException {
     ConnectionFile file = ConnectionFile.read(connection);
-    String text =
-        tokenFile.isPresent()
-            ? readToken(tokenFile.get())
-            : OidcIssuer.token(environment, JobCredential.audience(file.genesis()));
+    Tokens plain = own -> OidcIssuer.token(environment, JobCredential.audience(file.genesis()));
+    Tokens bound =
+        own -> OidcIssuer.token(environment, JobCredential.audience(file.genesis(), own));
+    List<Tokens> ways =
+        tokenFile.isPresent() ? List.of(own -> readToken(tokenFile.get())) : List.of(plain, bound);
+    // Only a token opens the records, which say what audience the requester demands.
+    RuntimeException failure = null;
+    for (Tokens tokens : ways) {
+      try {
+        return open(file, tokens, key, listener);
+      } catch (AdminException | ClientException e) {
+        if (!isRefusal(e)) {
+          throw e;
+        }
+        if (failure == null || String.valueOf(failure.getMessage()).startsWith("oidc:audience")) {
+          failure = e;
+        }
+      }
+    }
+    throw Objects.requireNonNull(failure);
+  }
+
+  private static boolean isRefusal(RuntimeException e) {
+    return (e instanceof AdminException local && local.reason() == Reason.REFUSED)
+        || (e instanceof ClientException remote && remote.code().equals("refused"));
+  }
+
+  private static OidcSession open(ConnectionFile file, Tokens tokens, String key, Listener listener)
+      throws IOException, InterruptedException {
     IdentitySigner identity = temporaryKey();
     boolean opened = false;
     try {
-      IdToken token = IdToken.parse(text.strip());
+      IdToken token = IdToken.parse(tokens.of(identity.publicKey()).strip());
       token.claims().requireValidAt(Instant.now().getEpochSecond());
       Job job = new Job(JobCredential.create(token, moduli(file), identity.publicKey()), identity);
       Ring ring = fetchRing(file, job);
-      String requester = requester(ring, token, key);
+      String requester = requester(ring, token, identity.publicKey(), key);
       Map<String, String> addresses = new LinkedHashMap<>();
       file.coordinators().forEach(one -> addresses.put(one.name(), one.api().toString()));
       RingAccess access =
@@ -198,7 +230,7 @@ public record OidcSession(RingAccess access, Listener listener) implements Signi
         .record();
   }
 
-  private static String requester(Ring ring, IdToken token, String key) {
+  private static String requester(Ring ring, IdToken token, IdentityPublicKey own, String key) {
     EvidenceException failure =
         new EvidenceException(
             "request:rights",
@@ -209,7 +241,8 @@ public record OidcSession(RingAccess access, Listener listener) implements Signi
       OidcIdentity identity = one.oidc();
       if (identity != null && one.keys().contains(key) && !ring.revokes(one.name())) {
         try {
-          token.verify(identity, JobCredential.audience(ring.genesis()), Instant.now());
+          token.verify(
+              identity, JobCredential.audience(identity, ring.genesis(), own), Instant.now());
           return one.name();
         } catch (EvidenceException e) {
           failure = e;

@@ -2,11 +2,51 @@ package io.countersign.admin.internal.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.OidcIdentity;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.testing.MockIssuer;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 class OidcRequesterTest {
+  @Test
+  void theKeyBindingStaysUntilItIsTurnedOff() throws Exception {
+    TestRing made = TestRing.of(2, 3);
+    Ring ring = made.freshRing();
+    MockIssuer issuer = new MockIssuer();
+    BiFunction<List<String>, Optional<Boolean>, Map<String, String>> required =
+        (claims, bind) ->
+            new OidcRequester(
+                    MockIssuer.REQUESTER,
+                    issuer.identity().issuer(),
+                    Optional.empty(),
+                    claims,
+                    bind,
+                    "",
+                    List.of())
+                .required(ring);
+    issuer.register(made, ring);
+    assertThat(required.apply(List.of(), Optional.empty())).containsOnlyKeys("repository", "ref");
+    assertThat(required.apply(List.of(), Optional.of(true))).containsKey("aud");
+
+    var jobs =
+        new OidcIdentity(
+            issuer.identity().issuer(),
+            issuer.identity().keys(),
+            required.apply(List.of(), Optional.of(true)));
+    var rights = new AccessPolicy.Requester(MockIssuer.REQUESTER, "", List.of(TestRing.MAIN), jobs);
+    new TestPeople(made).take(ring, RingChange.of(ring).policy(policy -> policy.with(rights)));
+    assertThat(required.apply(List.of("sub=a"), Optional.empty())).containsOnlyKeys("sub", "aud");
+    assertThat(required.apply(List.of(), Optional.of(false))).containsOnlyKeys("repository", "ref");
+  }
+
   @Test
   void aWildcardMustFollowTheWholeOwner() {
     assertThat(

@@ -15,6 +15,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A CI job's temporary public key, its token's claims, and the {@link SignatureProof} that ties
@@ -39,6 +40,28 @@ public final class JobCredential {
   /** Returns the audience of tokens for the ring with this fingerprint. */
   public static String audience(Octets genesis) {
     return "countersign:" + genesis.hex();
+  }
+
+  /** Returns the audience of a token that serves only one temporary key. */
+  public static String audience(Octets genesis, IdentityPublicKey key) {
+    return audience(genesis) + ":" + Octets.of(key.spki()).sha256().hex();
+  }
+
+  /** Returns the audience that a requester demands of a job with this temporary key. */
+  public static String audience(OidcIdentity identity, Octets genesis, IdentityPublicKey key) {
+    return bindsKey(identity, genesis) ? audience(genesis, key) : audience(genesis);
+  }
+
+  /**
+   * Returns the required claim by which a requester demands tokens for one key. Release 0.3.0 reads
+   * it, and then accepts no token, because it also demands the ring's plain audience.
+   */
+  public static Map.Entry<String, String> keyBinding(Octets genesis) {
+    return Map.entry("aud", audience(genesis) + ":*");
+  }
+
+  public static boolean bindsKey(OidcIdentity identity, Octets genesis) {
+    return identity.claims().entrySet().contains(keyBinding(genesis));
   }
 
   /**
@@ -93,7 +116,7 @@ public final class JobCredential {
         SignatureProof.holds(modulus, claims.encoded(modulus), statement(key, claims), proof),
         "oidc:signature",
         "the signer has not proved that it holds this token");
-    claims.requireFor(identity, audience(genesis));
+    claims.requireFor(identity, audience(identity, genesis, key));
   }
 
   Jws sign(String type, Record payload, Jws.Signer signer) {

@@ -32,6 +32,12 @@ final class SignatureProof {
         Stream.generate(() -> new BigInteger(modulus.bitLength() + EXTRA_BITS, RANDOM).mod(modulus))
             .limit(ROUNDS)
             .toList();
+    return create(modulus, signature, message, masks);
+  }
+
+  /** A mask that is known or used twice reveals the signature. */
+  static byte[] create(
+      BigInteger modulus, BigInteger signature, Octets message, List<BigInteger> masks) {
     byte[] hash =
         challenges(
             modulus,

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingState;
@@ -43,6 +44,16 @@ class JobRequestsTest {
 
   private SignedRequest request(Map<String, ?> claims) throws Exception {
     return ISSUER.job(ring, now, claims).request(DOCUMENT, now);
+  }
+
+  private void demandKeyBinding() {
+    var jobs =
+        new OidcIdentity(
+            ISSUER.identity().issuer(),
+            ISSUER.identity().keys(),
+            Map.ofEntries(JobCredential.keyBinding(ring.genesis())));
+    var rights = new AccessPolicy.Requester(MockIssuer.REQUESTER, "", List.of(TestRing.MAIN), jobs);
+    new TestPeople(MADE).take(ring, RingChange.of(ring).policy(policy -> policy.with(rights)));
   }
 
   private void refused(Jws jws, String check) {
@@ -116,6 +127,35 @@ class JobRequestsTest {
     fails(
         () -> foreign.verify(ISSUER.identity(), JobCredential.audience(ring.genesis()), now),
         "oidc:signature");
+  }
+
+  @Test
+  void aStolenTokenServesNoOtherKeyIfTheRecordSaysSo() throws Exception {
+    IdentitySigner key = MADE.identity(TestRing.REQUESTER);
+    var named = Map.of("aud", JobCredential.audience(ring.genesis(), key.publicKey()));
+    demandKeyBinding();
+
+    JobCredential credential =
+        JobCredential.create(
+            IdToken.parse(ISSUER.token(ring, now, named)),
+            List.copyOf(ISSUER.identity().keys().values()),
+            key.publicKey());
+    Jws own = new MockIssuer.Job(credential, key).request(DOCUMENT, now).jws();
+    SignedRequest.verified(own.text(), ring).requireRequesterIn(ring);
+    refused(request(named).jws(), "oidc:audience");
+    refused(request(Map.of()).jws(), "oidc:audience");
+  }
+
+  @Test
+  void aNodeThatKnowsOnlyThePlainAudienceThenAcceptsNoToken() throws Exception {
+    demandKeyBinding();
+    var identity = JobRequests.identity(ring.policy(), MockIssuer.REQUESTER).orElseThrow();
+    String plain = JobCredential.audience(ring.genesis());
+
+    IdToken unbound = IdToken.parse(ISSUER.token(plain, now, Map.of()));
+    fails(() -> unbound.verify(identity, plain, now), "oidc:claim");
+    IdToken bound = IdToken.parse(ISSUER.token(plain + ":00", now, Map.of()));
+    fails(() -> bound.verify(identity, plain, now), "oidc:audience");
   }
 
   @Test

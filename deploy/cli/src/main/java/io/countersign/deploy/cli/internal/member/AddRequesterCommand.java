@@ -80,9 +80,17 @@ public final class AddRequesterCommand implements Callable<Integer> {
       description = "The issuer's keys as a JWK Set (default: fetched from the issuer).")
   private Optional<Path> issuerKeys = Optional.empty();
 
+  @Option(
+      names = "--oidc-bind-key",
+      negatable = true,
+      description =
+          "Accept only tokens that name the job's temporary key, so that a stolen one is useless."
+              + " The job must be able to choose the audience, as on GitHub Actions.")
+  private Optional<Boolean> bindKey = Optional.empty();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (!issuer.isEmpty() || !claims.isEmpty() || issuerKeys.isPresent()) {
+    if (!issuer.isEmpty() || !claims.isEmpty() || issuerKeys.isPresent() || bindKey.isPresent()) {
       if (issuer.isEmpty() || handover.isLocal() || into != null) {
         throw new CommandFailure(
             ExitCode.LOCAL,
@@ -90,7 +98,8 @@ public final class AddRequesterCommand implements Callable<Integer> {
       }
       try (RingUpdater updater = change.open(options)) {
         return options.report(
-            new OidcRequester(file, issuer, issuerKeys, claims, person, keys).apply(updater));
+            new OidcRequester(file, issuer, issuerKeys, claims, bindKey, person, keys)
+                .apply(updater));
       }
     }
     if (handover.isLocal() == (into == null)) {
