@@ -232,11 +232,11 @@ cure() {
   while read -ra words <&3; do must cs "${words[@]}" "${@:2}"; done 3<cure
   eventually json "all(.findings[]; .cause != \"$1\" and .state == \"advice\")" cs status
 }
-# metrics: prints the coordinator's, with the token in monitor.token and the certificate in coordinators.pem.
+# metrics OPTION...: prints the coordinator's. The options of curl say who asks, and whom to trust.
 metrics() {
   local port
   port=$(sed -n 's/^ *api { host = "127.0.0.1", port = \([0-9]*\) }.*/\1/p' "$nodes/coordinator/node.conf")
-  curl -sS --cacert coordinators.pem -H "Authorization: Bearer $(cat monitor.token)" "https://127.0.0.1:$port/v1/metrics"
+  curl -sS "$@" "https://127.0.0.1:$port/v1/metrics"
 }
 # await_up NAME...: a coordinator shows a node as up for 2 seconds after its death, so that time passes first.
 await_up() {

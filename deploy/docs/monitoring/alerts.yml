@@ -21,7 +21,7 @@ groups:
           manual: operate/operating.md#findings
 
       - alert: CountersignAdvice
-        expr: max by (cluster, cause, subject) (countersign_finding{state=~"advice|unknown", cause!~".*expiry|resharing"})
+        expr: max by (cluster, cause, subject) (countersign_finding{state=~"advice|unknown", cause!~".*expiry|resharing|database-backup|no-dual-control"})
         for: 15m
         labels: {severity: warning}
         annotations:

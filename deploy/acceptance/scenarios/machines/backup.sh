@@ -40,9 +40,10 @@ must json 'all(.state == "stale")' cs backup list
 says 3 'is stale' cs backup verify "$basalt"
 finds backup-due backups
 has said 'NEEDS A STEP: backups: backup of amber, basalt: stale'
-must cs member token create backups --output monitor.token
+
 cs member token certificates >coordinators.pem
-says 0 '^countersign_finding{cause="backup-due",state="needs-step",subject="backups"} 1' metrics
+says 0 '^countersign_finding{cause="backup-due",state="needs-step",subject="backups"} 1' \
+  metrics --cacert coordinators.pem --cert-type P12 --cert "$nodes/../client/keys/tls.p12" --pass "$(cat "$nodes/../client/keys/tls.passphrase")"
 cure backup-due -o renewed
 eventually cs doctor
 # A timer may repeat that command: it needs a record only for a copy that is stale.

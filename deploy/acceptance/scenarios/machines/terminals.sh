@@ -54,7 +54,8 @@ stop_and_start_nodes agents-amber agents-cobalt
 # A monitor has only an access token and the coordinator's certificate.
 must cs member token create monitor --output monitor.token
 cs member token certificates >coordinators.pem
-soon 0 '^countersign_node_log_head_seconds{' metrics
+monitor=(--cacert coordinators.pem -H "Authorization: Bearer $(cat monitor.token)")
+soon 0 '^countersign_node_log_head_seconds{' metrics "${monitor[@]}"
 must cs member token end monitor
-says 0 bad-token metrics
+says 0 bad-token metrics "${monitor[@]}"
 await_up ada dora

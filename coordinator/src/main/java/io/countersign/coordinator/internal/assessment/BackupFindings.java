@@ -51,7 +51,10 @@ final class BackupFindings {
     Set<String> later = new HashSet<>(ring.policy().custody().leaving());
     shares.map(DeviceFindings::broken).ifPresent(later::addAll);
     for (CopyState copy : CopyState.best(ring)) {
-      if (!later.contains(copy.party()) && !copy.whole() && !lacksOnlyLostKeys(copy)) {
+      if (!later.contains(copy.party())
+          && !copy.whole()
+          && !lacksOnlyLostKeys(copy)
+          && !isOfFormerService(copy)) {
         note(
             copy.party(), copy.kind() + " of %s: " + copy.text().replace("%", "%%"), options(copy));
         state = copy.restorable() ? state : State.NEEDS_STEP;
@@ -94,6 +97,11 @@ final class BackupFindings {
       parties.forEach(party -> steps.add(Step.run("backup", "seal", party).at(party)));
     }
     return steps;
+  }
+
+  /** It may have keys that the new store lacks, which only the service can tell. */
+  private boolean isOfFormerService(CopyState copy) {
+    return !copy.current() && ring.party(copy.party()).orElseThrow().role() == Role.SERVICE;
   }
 
   private boolean lacksOnlyLostKeys(CopyState state) {

@@ -144,7 +144,7 @@ public final class AcmeServer implements AutoCloseable {
         settings.tls().isPresent()
             ? WebCertificate.of(
                 settings.tls().get().certificate(), settings.tls().get().key(), clock)
-            : WebCertificate.generated(
+            : WebCertificate.lasting(
                 folder,
                 URI.create(base).getHost(),
                 Bindings.secretFile(folder, "tls.passphrase"),

@@ -6,8 +6,6 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.ConfigException;
-import io.countersign.deploy.doctor.Diagnosis;
-import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -18,7 +16,6 @@ import io.countersign.service.internal.node.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,18 +23,6 @@ import org.jspecify.annotations.Nullable;
 /** The health of the crypto services of this machine, whose certificates are at hand. */
 public final class ServiceHealth {
   private ServiceHealth() {}
-
-  /** Returns a ring's diagnosis with a further part for each finding. */
-  public static Diagnosis addedTo(Diagnosis found, RingFolder ring) throws InterruptedException {
-    List<Diagnosis> parts = new ArrayList<>(found.parts());
-    for (Finding one : findings(ring)) {
-      Verdict verdict = one.state().isFault() ? Verdict.WRONG : Verdict.NOTE;
-      parts.add(new Diagnosis(one.subject(), verdict, one.sentence(), List.of()));
-    }
-    Verdict worst =
-        parts.stream().map(Diagnosis::verdict).max(Comparator.naturalOrder()).orElseThrow();
-    return new Diagnosis(found.subject(), worst, found.text(), parts);
-  }
 
   /** Returns the findings of the services of this machine. */
   public static List<Finding> findings(RingFolder ring) throws InterruptedException {
