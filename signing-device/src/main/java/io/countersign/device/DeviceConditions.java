@@ -30,7 +30,15 @@ record DeviceConditions(DeviceSetup setup, ShareLocks locks) {
 
   private boolean isMissing(Ring ring, Ring.KeySet key, List<String> ready) {
     if (KeyEpochs.absent(ring, key.name()).contains(setup.name())) {
-      return false;
+      // The next resharing gives it a share, unless it is an old copy.
+      return KeyEpochs.continuityKey(ring, key.name(), setup.name())
+          .flatMap(
+              spki ->
+                  setup
+                      .shares()
+                      .folder()
+                      .filter(folder -> VaultShares.lacksContinuityKey(folder, spki)))
+          .isPresent();
     }
     return key.families().values().stream()
         .filter(sharing -> !ready.contains(key.name() + "/" + sharing.family().label()))

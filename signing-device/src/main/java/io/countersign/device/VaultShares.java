@@ -212,6 +212,10 @@ final class VaultShares implements ReshareStorage {
     }
   }
 
+  static boolean lacksContinuityKey(Path folder, Octets spki) {
+    return !Files.exists(folder.resolve(ReshareStorage.continuityName(spki) + CONTINUITY));
+  }
+
   /** Stores the document of an automatic record durably. */
   static void keep(Path folder, Octets document) {
     try {

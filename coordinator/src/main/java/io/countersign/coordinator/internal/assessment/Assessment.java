@@ -26,6 +26,8 @@ public record Assessment(List<Margin> margins, List<Finding> findings) {
         facts.reports().filter(reports -> reports.status().record() == ring.sequence());
     Optional<Shares> shares = current.map(one -> new Shares(ring, one.status(), one.locks()));
     List<Finding> findings = new ArrayList<>(RecordFindings.of(facts));
+    // Before the rest, whose cures need valid cards.
+    findings.addAll(ExpiryFindings.of(ring, facts.now(), shares));
     if (shares.isPresent()) {
       List<CustodyView.Order> orders = current.orElseThrow().orders();
       findings.addAll(new KeyFindings(shares.get(), orders).find());
@@ -35,7 +37,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings) {
     findings.addAll(AuthorityFindings.of(facts.authorities(), facts.now()));
     findings.addAll(IssuerFindings.of(facts.issuers()));
     findings.addAll(BackupFindings.of(ring, shares));
-    findings.addAll(ExpiryFindings.of(ring, facts.now(), shares));
+
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
     return new Assessment(shares.map(Shares::margins).orElse(List.of()), findings);
   }

@@ -113,9 +113,17 @@ final class Shares {
           : Share.USABLE;
     }
     if (reports(device, DeviceCondition.SHARE_MISSING)) {
-      return Share.MISSING;
+      return awaitsRefresh(key, device) ? Share.BEHIND : Share.MISSING;
     }
     return absent ? Share.BEHIND : Share.CLOSED;
+  }
+
+  /** The record that lists a restore drops the continuity keys that a partly stale backup lacks. */
+  private boolean awaitsRefresh(Ring.KeySet key, String device) {
+    return reports(device, DeviceCondition.RESTORE_UNCONFIRMED)
+        || (KeyEpochs.continuityKey(ring, key.name(), device).isEmpty()
+            && ring.policy().custody().restores().stream()
+                .anyMatch(one -> one.party().equals(device)));
   }
 
   private boolean isLost(LocksView.Share lock) {

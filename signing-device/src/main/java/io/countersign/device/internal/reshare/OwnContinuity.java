@@ -28,7 +28,6 @@ import java.util.function.UnaryOperator;
  * the identity key, and what matters is that an earlier copy of the folder lacks it.
  */
 final class OwnContinuity {
-  private static final int NAME_DIGITS = 32;
 
   private final String self;
   private final UnaryOperator<Octets> identity;
@@ -131,7 +130,10 @@ final class OwnContinuity {
   }
 
   private IdentitySigner load(Octets recorded, String key) throws IOException {
-    byte[] pem = storage.continuityKey(name(recorded)).orElseThrow(() -> missing(key));
+    byte[] pem =
+        storage
+            .continuityKey(ReshareStorage.continuityName(recorded))
+            .orElseThrow(() -> missing(key));
     try {
       return IdentitySigner.fromPem(pem);
     } catch (IllegalArgumentException damaged) {
@@ -158,7 +160,7 @@ final class OwnContinuity {
     Octets spki = Octets.of(next.spki());
     byte[] pem = next.pkcs8Pem();
     try {
-      storage.writeContinuityKey(name(spki), pem);
+      storage.writeContinuityKey(ReshareStorage.continuityName(spki), pem);
     } finally {
       Arrays.fill(pem, (byte) 0);
     }
@@ -172,16 +174,13 @@ final class OwnContinuity {
   void clean(Ring ring) throws IOException {
     Set<String> needed = new HashSet<>();
     for (Ring.KeySet key : ring.keys()) {
-      KeyEpochs.continuityKey(ring, key.name(), self).ifPresent(spki -> needed.add(name(spki)));
+      KeyEpochs.continuityKey(ring, key.name(), self)
+          .ifPresent(spki -> needed.add(ReshareStorage.continuityName(spki)));
     }
     storage.journals().stream()
         .flatMap(journal -> journal.candidates().stream())
         .flatMap(candidate -> ContinuityKeys.namedIn(candidate.signature()).stream())
-        .forEach(spki -> needed.add(name(spki)));
+        .forEach(spki -> needed.add(ReshareStorage.continuityName(spki)));
     storage.retainContinuityKeys(needed);
-  }
-
-  private static String name(Octets spki) {
-    return spki.sha256().hex().substring(0, NAME_DIGITS);
   }
 }

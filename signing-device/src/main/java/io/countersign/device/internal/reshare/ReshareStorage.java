@@ -72,6 +72,11 @@ public interface ReshareStorage {
   /** Destroys all that is stored of a share. Idempotent. */
   void destroy(String key, KeyId id) throws IOException;
 
+  /** Returns the name under which a continuity key is stored. */
+  static String continuityName(Octets spki) {
+    return spki.sha256().hex().substring(0, 32);
+  }
+
   /** Stores a private continuity key, in PEM. The caller wipes the bytes. */
   void writeContinuityKey(String name, byte[] pem) throws IOException;
 

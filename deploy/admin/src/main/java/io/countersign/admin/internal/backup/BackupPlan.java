@@ -65,7 +65,7 @@ public record BackupPlan(
   }
 
   /** Drafts the record's entries. */
-  List<Custody.Copy> copies(Ring ring, WordsCheck words) throws IOException {
+  public List<Custody.Copy> copies(Ring ring, WordsCheck words) throws IOException {
     List<Ring.Party> parties =
         names.isEmpty()
             ? ring.parties().stream()

@@ -57,19 +57,7 @@ public final class RestoreRecord {
       }
       ChangeResult result =
           updater.apply(
-              ring -> {
-                RingChange listed = RingChange.of(ring);
-                open.forEach(
-                    ticket ->
-                        listed.custody(
-                            custody ->
-                                HotStandbys.withRestore(
-                                    custody,
-                                    new Custody.Restore(
-                                        ticket.id(), ticket.party(), ticket.copy()))));
-                refreshed.forEach(listed::refresh);
-                return listed;
-              },
+              ring -> listing(ring, open, refreshed),
               tickets.stream()
                   .map(Ticket::party)
                   .collect(Collectors.joining(", ", "restored ", "")));
@@ -78,6 +66,17 @@ public final class RestoreRecord {
       }
       return result;
     }
+  }
+
+  /** Returns the change that lists restores, and refreshes keys. */
+  public static RingChange listing(Ring ring, List<Ticket> tickets, List<String> refreshed) {
+    RingChange listed = RingChange.of(ring);
+    for (Ticket ticket : tickets) {
+      var restore = new Custody.Restore(ticket.id(), ticket.party(), ticket.copy());
+      listed.custody(custody -> HotStandbys.withRestore(custody, restore));
+    }
+    refreshed.forEach(listed::refresh);
+    return listed;
   }
 
   /** A request that waits keeps its keys, whichever devices have started or stopped since. */
@@ -180,7 +179,7 @@ public final class RestoreRecord {
    * Returns the keys of the restored devices whose holders are all up. Refreshing another would
    * make the backup of a device that is still lost useless.
    */
-  static List<String> refreshable(
+  public static List<String> refreshable(
       Ring ring, List<Ticket> tickets, List<String> up, Listener listener) {
     List<String> keys = new ArrayList<>();
     for (Ring.KeySet key : ring.keys()) {

@@ -7,8 +7,10 @@ import io.countersign.deploy.review.internal.KeyNames;
 import io.countersign.deploy.review.internal.LockCards;
 import io.countersign.deploy.review.internal.LockLoss;
 import io.countersign.deploy.review.internal.Loss;
+import io.countersign.deploy.review.internal.Losses;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +21,7 @@ import java.util.stream.Collectors;
  * The effect of a change of cards on locked shares. A lock keeps its cards until it is next opened,
  * and only cards in force can open it, so a change can lose a key whose new quorum looks complete.
  */
-final class LockChanges {
+public final class LockChanges {
   private LockChanges() {}
 
   /** Returns the next step, if the cards or quorum of a locked key change. */
@@ -37,6 +39,19 @@ final class LockChanges {
     return List.of(
         "The locks of %s stay with the earlier cards until they are next opened. Have any unlock request approved that this command files (or run 'countersign key unlock %s'), or the next lost card can lose a key."
             .formatted(KeyNames.of(keys), keys.size() == 1 ? keys.get(0) : "KEY"));
+  }
+
+  /**
+   * Returns all that a change loses.
+   *
+   * @param losing the keys that may be lost
+   * @throws AdminException if it loses another key, or may do so
+   */
+  public static List<Loss> losses(
+      Ring ring, Configuration after, LocksView locks, Set<String> losing) {
+    List<Loss> losses = Losses.of(ring, after, assess(ring.configuration(), after, locks, losing));
+    LossConsent.require(losses, losing);
+    return losses;
   }
 
   /**

@@ -2,12 +2,11 @@ package io.countersign.admin.internal.change;
 
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.PendingRequests;
+import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
-import io.countersign.deploy.review.internal.LockLoss;
 import io.countersign.deploy.review.internal.Loss;
-import io.countersign.deploy.review.internal.Losses;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
@@ -73,12 +72,11 @@ final class RecordProposal {
     Configuration content = begun.orElse(wanted);
     int version = format.choose(content, begun.isPresent());
     Configuration before = ring().configuration();
-    List<LockLoss> locks =
+    LocksView locks =
         LockChanges.changed(before, content).isEmpty()
-            ? LockLoss.between(before, content)
-            : LockChanges.assess(before, content, session.api().locks(), losing);
-    List<Loss> losses = Losses.of(ring(), content, locks);
-    LossConsent.require(losses, losing);
+            ? new LocksView(List.of())
+            : session.api().locks();
+    List<Loss> losses = LockChanges.losses(ring(), content, locks, losing);
     List<String> lines = new ArrayList<>(ChangeSummary.lines(losses, before, content, shortened));
     lines.addAll(warnings);
     lines.addAll(LockChanges.reminders(before, content, losses));

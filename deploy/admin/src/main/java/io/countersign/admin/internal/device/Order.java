@@ -38,7 +38,7 @@ public final class Order {
   }
 
   /** Returns the unrevoked devices of a key. */
-  static List<String> devices(Ring ring, Ring.KeySet key) {
+  public static List<String> devices(Ring ring, Ring.KeySet key) {
     return Roster.of(ring.configuration()).devices(key.record());
   }
 
@@ -62,12 +62,12 @@ public final class Order {
   }
 
   /** Orders new shares for a key's present devices, without those that are revoked. */
-  Order refresh(Ring.KeySet key) {
+  public Order refresh(Ring.KeySet key) {
     return order(key, key.record().threshold(), devices(ring, key), Optional.empty());
   }
 
   /** Orders another threshold or other devices, unless the key has them. */
-  Order reshare(Ring.KeySet key, int threshold, List<String> devices) {
+  public Order reshare(Ring.KeySet key, int threshold, List<String> devices) {
     boolean has =
         key.record().threshold() == threshold
             && key.n() == devices.size()
@@ -80,7 +80,7 @@ public final class Order {
   }
 
   /** Gives further devices a share of a key. */
-  Order add(Ring.KeySet key, List<String> joining, Optional<Integer> threshold) {
+  public Order add(Ring.KeySet key, List<String> joining, Optional<Integer> threshold) {
     return reshare(
         key,
         threshold.orElse(key.record().threshold()),
@@ -88,7 +88,7 @@ public final class Order {
   }
 
   /** Shares each key of these devices among its other devices. */
-  Order remove(List<String> leaving, Optional<Integer> threshold) {
+  public Order remove(List<String> leaving, Optional<Integer> threshold) {
     for (Ring.KeySet key : keysOf(ring, leaving)) {
       order(
           key,
@@ -100,7 +100,7 @@ public final class Order {
   }
 
   /** Puts a device in another's place, for all its keys. */
-  Order replace(String old, String with) {
+  public Order replace(String old, String with) {
     for (Ring.KeySet key : keysOf(ring, List.of(old))) {
       if (key.indexOf(with).isPresent()) {
         throw Names.refused(
@@ -159,8 +159,21 @@ public final class Order {
     return this;
   }
 
+  /**
+   * Has devices revoked: at once if asked, or if they are down and enough others are left.
+   * Otherwise they serve until their shares are replaced.
+   */
+  public Order dismiss(List<String> leaving, boolean now, List<String> down) {
+    List<String> atOnce =
+        leaving.stream()
+            .filter(device -> !ring.revokes(device))
+            .filter(device -> now || (down.contains(device) && !custody.leaving().contains(device)))
+            .toList();
+    return retire(leaving, now || dependsOn(ring, atOnce).isEmpty() ? atOnce : List.of());
+  }
+
   /** Withdraws the order for a key. Its devices are then no longer leaving. */
-  Order cancel(Ring.KeySet key) {
+  public Order cancel(Ring.KeySet key) {
     if (custody.reshare(key.name()).isPresent()) {
       change.cancelReshare(key.name());
     }

@@ -81,28 +81,16 @@ final class Resharing {
     }
   }
 
-  /**
-   * Has devices revoked: at once if asked, or if they are down and enough others are left.
-   * Otherwise they serve until their shares are replaced.
-   */
+  /** See {@link Order#dismiss}. */
   void retire(List<String> leaving, boolean now) throws InterruptedException {
-    List<String> atOnce = leaving.stream().filter(device -> !ring.revokes(device)).toList();
-    if (!now) {
-      List<String> down =
-          updater.session().api().status().devices().stream()
-              .filter(device -> device.state().equals("down"))
-              .map(StatusView.DeviceView::name)
-              .toList();
-      atOnce =
-          atOnce.stream()
-              .filter(down::contains)
-              .filter(device -> !ring.policy().custody().leaving().contains(device))
-              .toList();
-      if (Order.dependsOn(ring, atOnce).isPresent()) {
-        atOnce = List.of();
-      }
-    }
-    order.retire(leaving, atOnce);
+    List<String> down =
+        now
+            ? List.of()
+            : updater.session().api().status().devices().stream()
+                .filter(device -> device.state().equals("down"))
+                .map(StatusView.DeviceView::name)
+                .toList();
+    order.dismiss(leaving, now, down);
   }
 
   /** Has the order signed, and follows it. */

@@ -54,37 +54,11 @@ public final class Restorer {
     this.device = device;
     this.folder = folder;
     this.newest = newest;
-    this.restoration = restoration(1);
+    this.restoration = new Restoration("restore-1", "copy-1", "operator");
     Random random = world.random("restore");
     fromBackup = random.nextBoolean();
     copyAt = fromBackup || random.nextBoolean() ? 0 : random.nextInt(MESSAGES);
     restoreAt = copyAt + random.nextInt(2 * MESSAGES) - MESSAGES / 4;
-  }
-
-  /**
-   * Creates a restorer that copies at {@link #act} and restores at {@link #finish}.
-   *
-   * @param number tells apart the copies of one run
-   */
-  public Restorer(
-      World world,
-      DeviceNode device,
-      ShareFolder folder,
-      Supplier<Ring> newest,
-      int number,
-      boolean fromBackup) {
-    this.world = world;
-    this.device = device;
-    this.folder = folder;
-    this.newest = newest;
-    this.restoration = restoration(number);
-    this.fromBackup = fromBackup;
-    this.copyAt = 0;
-    this.restoreAt = Integer.MAX_VALUE;
-  }
-
-  private static Restoration restoration(int number) {
-    return new Restoration("restore-" + number, "copy-" + number, "operator");
   }
 
   public DeviceNode device() {
@@ -165,11 +139,6 @@ public final class Restorer {
     return needsRecord && device.isUp() && !ring.policy().custody().restores().contains(listed)
         ? Optional.of(RingChange.of(ring).custody(custody -> custody.with(listed)))
         : Optional.empty();
-  }
-
-  /** Returns true if the device came back as a backup, and not as a plain copy. */
-  public boolean isFromBackup() {
-    return needsRecord;
   }
 
   /** Returns true once the device runs again, and the record lists its restore if it has to. */

@@ -1,6 +1,10 @@
 package io.countersign.deploy.simulate.internal.life;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.change.LockChanges;
 import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.LocksView;
+import io.countersign.deploy.review.internal.Loss;
 import io.countersign.deploy.simulate.internal.reshare.ReshareScenario;
 import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.Client;
@@ -14,8 +18,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -40,6 +47,8 @@ final class Administrator {
   /** The requests for records that were not applied. */
   private final List<Begun> begun = new ArrayList<>();
 
+  private final Set<String> forfeited = new HashSet<>();
+
   private record Begun(long number, Client.Order order, Instant votesEnd) {}
 
   /**
@@ -63,19 +72,63 @@ final class Administrator {
 
   /** Makes a change, after whatever must come first. Returns true if its record is signed. */
   boolean change(String what, Function<Ring, RingChange> change) {
-    return renew() && attempt(what, change);
+    return renew() && attempt(what, change, this::finishBegun);
+  }
+
+  /** Makes a change as one command does, which repairs nothing. Returns true if the ring has it. */
+  boolean changeAlone(String what, Function<Ring, RingChange> change) {
+    return attempt(what, change, this::awaitVotes) || holds(change);
+  }
+
+  private boolean holds(Function<Ring, RingChange> change) {
+    try {
+      return change.apply(machines.ring()).changesNothing();
+    } catch (EvidenceException | AdminException refused) {
+      return false;
+    }
+  }
+
+  /**
+   * Revokes an approver as {@code member revoke} does, which refuses to lose a key unasked.
+   *
+   * @param losing the keys whose loss the administrator confirms
+   */
+  boolean revoke(String name, Set<String> losing) {
+    return change(
+        "revokes " + name,
+        ring -> {
+          LocksView locks =
+              requester
+                  .locks()
+                  .orElseThrow(
+                      () ->
+                          new AdminException(
+                              AdminException.Reason.REFUSED, "the coordinator is down"));
+          RingChange change = RingChange.of(ring).revoke(name);
+          for (Loss loss :
+              LockChanges.losses(ring, change.configuration(world.now()), locks, losing)) {
+            world.trace().say("administrator", "confirms to " + loss.phrase());
+            if (loss.losesKey()) {
+              forfeited.addAll(loss.keys());
+            }
+          }
+          return change;
+        });
+  }
+
+  /** Returns the keys whose loss a change has named beforehand. */
+  Set<String> forfeited() {
+    return Set.copyOf(forfeited);
   }
 
   /**
    * Finishes a begun record, and renews expired cards. Returns true if other changes can follow.
    */
   boolean renew() {
-    if (!finishBegun()) {
-      return false;
-    }
-    if (!hasExpiredCards()) {
-      return true;
-    }
+    return finishBegun() && (!hasExpiredCards() || renewCards());
+  }
+
+  boolean renewCards() {
     return attempt(
         "renews all cards",
         ring -> {
@@ -85,7 +138,8 @@ final class Administrator {
               .keySet()
               .forEach(name -> change.extend(name, world.now().plus(SimulatedCard.VALIDITY)));
           return change;
-        });
+        },
+        this::awaitVotes);
   }
 
   private boolean hasExpiredCards() {
@@ -93,8 +147,8 @@ final class Administrator {
     return machines.ring().record().cards().values().stream().anyMatch(end -> end <= soon);
   }
 
-  private boolean attempt(String what, Function<Ring, RingChange> change) {
-    for (int i = 0; i < TRIES && finishBegun(); i++) {
+  private boolean attempt(String what, Function<Ring, RingChange> change, BooleanSupplier ready) {
+    for (int i = 0; i < TRIES && ready.getAsBoolean(); i++) {
       Ring ring = machines.ring();
       Optional<Client.Order> order = draft(what, ring, change);
       if (order.isPresent() && sign(order.get())) {
@@ -118,7 +172,7 @@ final class Administrator {
       Client.Order order = ReshareScenario.order(world, ring, wanted, version);
       world.trace().say("administrator", "proposes: " + what);
       return Optional.of(order);
-    } catch (EvidenceException e) {
+    } catch (EvidenceException | AdminException e) {
       world.trace().say("administrator", "is refused (" + what + "): " + e.getMessage());
       return Optional.empty();
     }
@@ -146,21 +200,29 @@ final class Administrator {
     begun.add(new Begun(number, order, world.now().plus(Requester.VALIDITY).plus(CLOCK_ERROR)));
   }
 
-  /** Waits until votes for the next number have lapsed, and repeats a half-signed record. */
-  private boolean finishBegun() {
+  /**
+   * Waits until votes for the next number have lapsed. Returns true if the coordinator is up to
+   * date.
+   */
+  private boolean awaitVotes() {
     spread();
-    long next = machines.ring().sequence() + 1;
-    begun.removeIf(one -> one.number() < next);
-    if (begun.isEmpty()) {
-      return true;
+    begun.removeIf(one -> one.number() <= machines.ring().sequence());
+    if (!begun.isEmpty()) {
+      calls.sleepUntil(begun.get(begun.size() - 1).votesEnd());
     }
-    calls.sleepUntil(begun.get(begun.size() - 1).votesEnd());
+    return site.coordinator.hasApplied(machines.ring().sequence());
+  }
+
+  /** Repeats a half-signed record, as {@code ring take --promised} does. */
+  boolean finishBegun() {
+    awaitVotes();
+    long next = machines.ring().sequence() + 1;
     Optional<Begun> promised =
         begun.stream()
             .filter(one -> checker.promised(next).contains(one.order().document().sha256().hex()))
             .findFirst();
     begun.clear();
-    if (promised.isEmpty() || machines.ring().sequence() >= next) {
+    if (promised.isEmpty()) {
       return true;
     }
     world.trace().say("administrator", "repeats the half-signed record " + next);

@@ -5,10 +5,12 @@ import io.countersign.deploy.simulate.internal.fault.Nemesis;
 import io.countersign.deploy.simulate.internal.runtime.Trace;
 import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.Client;
+import io.countersign.deploy.simulate.internal.site.DeviceNode;
 import io.countersign.deploy.simulate.internal.site.Site;
 import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.deploy.simulate.internal.storage.Scratch;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -25,18 +27,21 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One deterministic life of a ring of people. The seed draws its administration together with its
- * faults, and perhaps a hostile coordinator. People approve every record, and the ring signs it. In
- * the end the faults stop and the manual's repairs are made. Every order must then complete, the
- * document key must sign, and the record must change (I9).
+ * faults, and perhaps a hostile coordinator. People approve every record, and the ring signs it.
+ * After every event the ring's assessment must be true. In the end the faults stop, and only its
+ * cures are carried out. The document key must then sign and the record must change (I9), unless a
+ * change named their loss.
  */
 public final class Life {
   private static final int EVENTS = 7;
   private static final int MOST_FAULTS = 2;
   private static final int LAST_TRIES = 4;
+  private static final int SIGNING_ONE_IN = 12;
   private static final Duration WARM_UP = Duration.ofSeconds(3);
   private static final Duration FAULTS = Duration.ofSeconds(2);
 
@@ -80,6 +85,12 @@ public final class Life {
     BACK_UP(1),
     RESTORE(1),
     ROLL_BACK(2),
+    // Sequences that chance would seldom draw. Half of the lives have one.
+    STRAND_LOCK(0),
+    STRAND_ALL_LOCKS(0),
+    ROLL_BACK_OVER_REFRESH(0),
+    LOSE_CUSTODIAN(0),
+    REPLACE_BACKED_UP(0),
     // The rest need a hostile coordinator.
     COMMIT_TWICE(4),
     WITHHOLD_RECORD(2),
@@ -110,6 +121,10 @@ public final class Life {
       Threshold shape = SHAPES.get(random.nextInt(SHAPES.size()));
       boolean faulty = random.nextInt(4) != 0;
       int version = random.nextBoolean() ? AccessPolicy.RECORD_VERSION : Versions.RECORDS;
+      if (random.nextBoolean()) {
+        List<Event> rare = Stream.of(Event.values()).filter(event -> event.weight == 0).toList();
+        events.set(1 + random.nextInt(EVENTS - 1), rare.get(random.nextInt(rare.size())));
+      }
       return new Plan(shape, version, hostile, faulty, events);
     }
   }
@@ -120,6 +135,7 @@ public final class Life {
       Calls calls,
       LifeChecker checker,
       Machines machines,
+      DiskCopies copies,
       People people,
       Requester requester,
       Administrator administrator,
@@ -138,6 +154,7 @@ public final class Life {
           calls,
           checker,
           machines,
+          new DiskCopies(world, calls, machines, checker),
           people,
           requester,
           new Administrator(site, calls, requester, machines, checker, version),
@@ -150,6 +167,8 @@ public final class Life {
   private final World world;
   private final Cast cast;
   private final Staffing staffing;
+  private final Examiner examiner;
+  private final Operator operator;
   private final Keeping keeping;
   private final Crls crls;
   private final Nemesis nemesis;
@@ -161,7 +180,9 @@ public final class Life {
     world = World.of(seed, founding.fixture(), Optional.of(caDatabase.path()), reader);
     cast = Cast.of(world, founding, plan.version());
     staffing = new Staffing(cast, plan.hostile());
-    keeping = new Keeping(cast);
+    examiner = new Examiner(cast);
+    operator = new Operator(cast, examiner, new Commands(cast, examiner, staffing));
+    keeping = new Keeping(cast, operator);
     crls = new Crls(cast);
     nemesis = new Nemesis(world, cast.site().network, cast.site().nodes, List.of());
     random = world.random("life");
@@ -212,10 +233,28 @@ public final class Life {
         nemesis.planTransient(plan.faulty() ? random.nextInt(MOST_FAULTS + 1) : 0, FAULTS);
         cast.calls().runFor(Duration.ofMillis(random.nextInt((int) FAULTS.toMillis())));
         happen(event);
+        if (!cast.administrator().forfeited().isEmpty()) {
+          break; // The other events need both keys.
+        }
+        examine();
       }
       finish();
     } catch (Calls.Broken broken) {
       // The trace has the cause.
+    }
+  }
+
+  /** Signing is costly, so a margin is mostly put to the test when it is 0. */
+  private void examine() {
+    int margin = Examiner.margin(examiner.examine(), Client.KEY).orElseThrow();
+    if (margin == 0 || (margin > 0 && random.nextInt(SIGNING_ONE_IN) == 0)) {
+      require(
+          () ->
+              cast.requester().sign(cast.requester().document())
+                  || Examiner.margin(examiner.examine(), Client.KEY).orElseThrow() < 0,
+          () ->
+              "has a margin of %d, and cannot sign: %s"
+                  .formatted(margin, cast.requester().lastState()));
     }
   }
 
@@ -245,10 +284,26 @@ public final class Life {
       case BACK_UP -> keeping.backUp();
       case RESTORE -> keeping.restore();
       case ROLL_BACK -> keeping.rollBack();
+      case STRAND_LOCK -> strand(cast.machines().alive().subList(0, 1));
+      case STRAND_ALL_LOCKS -> strand(cast.machines().alive());
+      case ROLL_BACK_OVER_REFRESH -> keeping.rollBackOverRefresh();
+      case LOSE_CUSTODIAN -> {
+        keeping.backUp();
+        staffing.revokePerson();
+      }
+      case REPLACE_BACKED_UP -> {
+        keeping.backUp();
+        keeping.replaceDevice();
+      }
       case COMMIT_TWICE -> commitTwice();
       case WITHHOLD_RECORD -> withholdRecord();
       case FORGET_REVOCATION -> crls.revokeAndForget();
     }
+  }
+
+  private void strand(List<DeviceNode> devices) {
+    keeping.lock(Client.KEY, Custody.Storage.REQUEST);
+    staffing.outdateLocks(devices);
   }
 
   private void commitTwice() {
@@ -298,20 +353,37 @@ public final class Life {
     }
     nemesis.rest();
     Requester requester = cast.requester();
-    require(keeping::repair, () -> "does not finish " + keeping.unfinished() + keeping.waits());
+    require(operator::cureAll, () -> "is not healed by its cures: " + operator.left());
+    if (new Truth(cast).isLost(cast.machines().ring().swa())) {
+      return;
+    }
     require(
-        () -> cast.administrator().change("changes a title", this::retitle),
+        () -> operator.cureAll() && defects().isEmpty(), () -> "is called good, but " + defects());
+    // A record that another coordinator had signed shows only once a change has failed.
+    require(
+        () ->
+            operator.cureAll()
+                && cast.administrator().changeAlone("changes a title", this::retitle),
         () -> "cannot change its record: " + requester.lastState());
-    require(
-        () -> requester.sign(requester.document()),
-        () -> "cannot sign with key " + Client.KEY + ": " + requester.lastState());
+    if (!cast.machines().ring().key(Client.KEY).orElseThrow().deleted()) {
+      require(
+          () -> requester.sign(requester.document()),
+          () -> "cannot sign with key " + Client.KEY + ": " + requester.lastState());
+    }
+  }
+
+  private List<String> defects() {
+    Truth truth = new Truth(cast);
+    return Stream.concat(
+            truth.defects().stream(),
+            truth.withoutBackup().stream().map(device -> device + " has no usable backup"))
+        .toList();
   }
 
   private void require(BooleanSupplier step, Supplier<String> otherwise) {
     for (int tries = 1; !step.getAsBoolean(); tries++) {
       if (tries == LAST_TRIES) {
-        world.trace().broken("I9", "the ring", otherwise.get());
-        throw new Calls.Broken();
+        throw cast.calls().broken("I9", "the ring", otherwise.get());
       }
       cast.requester().beCareful();
       cast.calls().sleepUntil(world.now().plus(NEXT_TRY));

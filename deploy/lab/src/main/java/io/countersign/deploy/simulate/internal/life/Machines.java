@@ -50,6 +50,10 @@ final class Machines implements AutoCloseable {
     return Objects.requireNonNull(folders.get(device));
   }
 
+  DeviceNode device(String name) {
+    return site.devices.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
+  }
+
   /** Returns the installed devices that are neither revoked nor dead. */
   List<DeviceNode> alive() {
     return site.devices.stream().filter(device -> !device.isRetired()).toList();

@@ -229,11 +229,16 @@ final class Requester {
     calls.<Reply>call(to -> new CoordinatorCommand.Cancel(errand.id(), Client.NAME, to));
   }
 
-  /** Returns the locks of a key as the devices report them; empty if the coordinator is down. */
-  Optional<List<LocksView.Share>> locks(String key) {
-    return calls
-        .<LocksView>call(CoordinatorCommand.GetLocks::new)
-        .map(view -> view.shares().stream().filter(one -> one.key().equals(key)).toList());
+  /** Returns the locks as the devices report them; empty if the coordinator is down. */
+  Optional<LocksView> locks() {
+    return calls.call(CoordinatorCommand.GetLocks::new);
+  }
+
+  private List<LocksView.Share> locks(String key) {
+    return locks().stream()
+        .flatMap(view -> view.shares().stream())
+        .filter(one -> one.key().equals(key))
+        .toList();
   }
 
   /** Returns the pending orders; none if the coordinator is down. */
@@ -251,9 +256,9 @@ final class Requester {
     }
   }
 
-  /** Does what {@code countersign key unlock} does, if there is anything to unlock. */
-  void unlock(String key) {
-    List<LocksView.Share> locks = locks(key).orElse(List.of());
+  /** Does what {@code countersign key unlock} does, and returns true if its request ends. */
+  boolean unlock(String key) {
+    List<LocksView.Share> locks = locks(key);
     Ring ring = newest.get();
     Custody custody = ring.policy().custody();
     String order = "";
@@ -267,19 +272,19 @@ final class Requester {
       if (order.isEmpty()
           && locks.stream().allMatch(one -> one.problem().isEmpty())
           && (!admin || custody.leaving().isEmpty())) {
-        return;
+        return false;
       }
     }
     List<String> locked =
         OpenShares.toUnlock(new LocksView(locks), order.isEmpty() ? List.of() : orders(), key);
-    if (!locked.isEmpty()) {
-      pursue(
-          errand(
-              key,
-              UnlockDocument.PURPOSE,
-              "unlock-" + key,
-              UnlockDocument.of(ring, key, locked, order).encode()));
-    }
+    return locked.isEmpty()
+        || pursue(
+                errand(
+                    key,
+                    UnlockDocument.PURPOSE,
+                    "unlock-" + key,
+                    UnlockDocument.of(ring, key, locked, order).encode()))
+            .isPresent();
   }
 
   private Optional<Found> pursue(Errand errand) {
@@ -339,7 +344,7 @@ final class Requester {
   private void askPeople(Errand errand, boolean everybody) {
     List<People.Actor> actors = new ArrayList<>(people.actors());
     if (careful) {
-      List<LocksView.Share> locks = locks(errand.key()).orElse(List.of());
+      List<LocksView.Share> locks = locks(errand.key());
       actors.sort(
           Comparator.comparingLong(
               actor ->

@@ -67,10 +67,14 @@ final class SimulatedCard implements ApproverCard {
             Enrolment.VERSION,
             name(),
             Octets.of(publicKey().getEncoded()).hex(),
-            Octets.of(keys.agreement().spki()).hex(),
+            agreementKey(),
             List.of(),
             now.getEpochSecond());
     return held ? own.held(Founding.DESK, Founding.DESK + ".invalid:8443") : own;
+  }
+
+  String agreementKey() {
+    return Octets.of(keys.agreement().spki()).hex();
   }
 
   /** Returns a policy that lists this card as its owner's. */

@@ -1,8 +1,10 @@
 package io.countersign.deploy.simulate.internal.life;
 
+import io.countersign.deploy.simulate.internal.fault.Nemesis;
 import io.countersign.deploy.simulate.internal.fixture.DerivedKeys;
 import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.Client;
+import io.countersign.deploy.simulate.internal.site.Node;
 import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Enrolment;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -50,11 +53,16 @@ final class Staffing {
   }
 
   void addPerson() {
-    if (people.approvers().size() < MOST_APPROVERS) {
-      String name = "person-" + ++names;
-      SimulatedCard card = people.newCard(name, false);
-      administrator.change("adds " + name, ring -> add(ring, card, false));
+    if (people.approvers().size() < MOST_APPROVERS && administrator.renew()) {
+      enrol();
     }
+  }
+
+  /** Adds a new person for all devices and keys. */
+  boolean enrol() {
+    String name = "person-" + ++names;
+    SimulatedCard card = people.newCard(name, false);
+    return administrator.changeAlone("adds " + name, ring -> add(ring, card, false));
   }
 
   /** The node may not hold a quorum of cards, so those of people move to their owners first. */
@@ -111,34 +119,28 @@ final class Staffing {
     revoke(any(people.humans()));
   }
 
-  /** The ring never refuses a revocation, so the administrator must leave every lock its quorum. */
+  /** Leaves a quorum of people. Half of the time the administrator accepts the loss of a key. */
   private void revoke(String name) {
-    if (!administrator.renew()) {
-      return;
-    }
-    List<String> left = people.humans().stream().filter(other -> !other.equals(name)).toList();
-    if (left.size() >= Founding.QUORUM
-        && Founding.KEYS.stream().allMatch(key -> canOpen(key, left))) {
-      replayedAfter(
-          name,
-          () -> administrator.change("revokes " + name, ring -> RingChange.of(ring).revoke(name)));
+    if (people.humans().stream().filter(other -> !other.equals(name)).count() >= Founding.QUORUM) {
+      Set<String> losing = random.nextBoolean() ? Set.copyOf(Founding.KEYS) : Set.of();
+      replayedAfter(name, () -> administrator.revoke(name, losing));
       perhapsUnlock();
     }
   }
 
-  private boolean canOpen(String key, List<String> left) {
+  /** Replaces a card and revokes another, while these devices miss the unlocking in between. */
+  void outdateLocks(List<? extends Node> missing) {
+    List<String> two = new ArrayList<>(people.humans());
+    Collections.shuffle(two, random);
+    replaceCard(two.get(0), false);
+    missing.forEach(device -> device.kill(false));
+    if (missing.size() == 1) {
+      calls.runFor(Nemesis.RESTORING);
+      Founding.KEYS.forEach(requester::unlock);
+    }
+    missing.forEach(Node::start);
     calls.runFor(REPORTED);
-    return requester
-        .locks(key)
-        .filter(
-            locks ->
-                locks.stream()
-                    .allMatch(
-                        lock ->
-                            lock.need() > 0
-                                && lock.agents().stream().filter(left::contains).count()
-                                    >= lock.need()))
-        .isPresent();
+    revoke(two.get(1));
   }
 
   /** Replaces one card, or two in a row. */

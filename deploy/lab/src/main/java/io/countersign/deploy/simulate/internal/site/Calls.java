@@ -33,6 +33,12 @@ public final class Calls {
     this.coordinator = coordinator;
   }
 
+  /** Reports a broken invariant, and returns the exception that ends the script. */
+  public Broken broken(String invariant, String who, String what) {
+    world.trace().broken(invariant, who, what);
+    return new Broken();
+  }
+
   /** Returns the answer, unless the coordinator is down or ends meanwhile. */
   public <T> Optional<T> call(Function<ActorRef<T>, CoordinatorCommand> command) {
     Optional<ActorRef<CoordinatorCommand>> api = coordinator.api();

@@ -240,6 +240,7 @@ public abstract class Node {
     kill(true);
     world.trace().say(name, "is restored from a copy with " + backup.entries() + " entries");
     disk.restore(backup);
+    retired = false;
     checker.restored(name, backup.entries());
     held = true;
     world
@@ -252,7 +253,7 @@ public abstract class Node {
             });
   }
 
-  /** Switches the machine off for good. */
+  /** Switches the machine off, until a backup is restored in its place. */
   public final void retire() {
     if (!retired) {
       retired = true;

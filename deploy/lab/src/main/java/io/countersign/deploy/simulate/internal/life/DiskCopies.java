@@ -1,0 +1,131 @@
+package io.countersign.deploy.simulate.internal.life;
+
+import io.countersign.admin.internal.backup.Ticket;
+import io.countersign.deploy.simulate.internal.fault.Nemesis;
+import io.countersign.deploy.simulate.internal.site.Calls;
+import io.countersign.deploy.simulate.internal.site.DeviceNode;
+import io.countersign.deploy.simulate.internal.site.World;
+import io.countersign.deploy.simulate.internal.storage.SimulatedDisk;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.log.Restoration;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The copies of devices' directories in a {@link Life}: plain snapshots, and listed backups. */
+final class DiskCopies {
+  private final World world;
+  private final Calls calls;
+  private final Machines machines;
+  private final LifeChecker checker;
+  private final List<Backup> backups = new ArrayList<>();
+
+  /** The last restore in each device's log. */
+  private final Map<String, Optional<Ticket>> tickets = new HashMap<>();
+
+  private int restores;
+
+  /** A device's whole directory. */
+  record Snapshot(
+      DeviceNode device,
+      SimulatedDisk.Backup disk,
+      Map<String, Octets> files,
+      Optional<Ticket> ticket) {}
+
+  record Backup(Custody.Copy listed, Snapshot content, StoredShares shares) {}
+
+  DiskCopies(World world, Calls calls, Machines machines, LifeChecker checker) {
+    this.world = world;
+    this.calls = calls;
+    this.machines = machines;
+    this.checker = checker;
+  }
+
+  Snapshot snapshot(DeviceNode device) {
+    calls.await(device::isUp, Nemesis.RESTORING.multipliedBy(2));
+    world.trace().say(device.name(), "is copied");
+    return new Snapshot(
+        device,
+        device.disk().backUp(),
+        machines.folder(device.name()).files(),
+        ticket(device.name()));
+  }
+
+  /** Seals a device's last listed backup, unless its shares or locks are not the listed ones. */
+  boolean seal(DeviceNode device) {
+    Snapshot content = snapshot(device);
+    Ring ring = machines.ring();
+    Custody.Copy listed =
+        ring.policy().custody().copiesOf(device.name()).stream()
+            .reduce((earlier, later) -> later)
+            .orElseThrow();
+    StoredShares shares = new StoredShares(content.files());
+    if (device.isRetired() || !matches(ring, listed, shares)) {
+      world.trace().say(device.name(), "cannot seal its backup");
+      return false;
+    }
+    return backups.add(new Backup(listed, content, shares));
+  }
+
+  /** Returns true if a directory has what a backup's entry says. */
+  static boolean matches(Ring ring, Custody.Copy listed, StoredShares shares) {
+    List<Ring.KeySet> keys = ring.keysOf(listed.party());
+    return keys.stream().allMatch(shares::holds)
+        && keys.stream()
+            .flatMap(key -> shares.lock(key).map(one -> CopyEntries.lock(key.name(), one)).stream())
+            .toList()
+            .equals(listed.locks());
+  }
+
+  List<Backup> backups() {
+    return List.copyOf(backups);
+  }
+
+  List<Backup> backupsOf(String device) {
+    return backups.stream().filter(one -> one.listed().party().equals(device)).toList();
+  }
+
+  boolean isOfFirstRecord(String device) {
+    return world.known().ring().party(device).isPresent();
+  }
+
+  /** Puts a plain copy back, which makes the device halt until its rollback is accepted. */
+  void putBack(Snapshot copy) {
+    DeviceNode device = copy.device();
+    device.restore(copy.disk(), Nemesis.RESTORING);
+    machines.folder(device.name()).restore(copy.files());
+    tickets.put(device.name(), copy.ticket());
+    calls.runThrough(Nemesis.RESTORING);
+    checker.restored(device.name());
+  }
+
+  /** Does what {@code countersign backup restore} does, unless that refuses the backup. */
+  boolean restore(Backup backup, boolean partial) {
+    CopyState state = CopyState.of(machines.ring(), backup.listed());
+    if (!state.current() && !(partial && state.state().equals(CopyState.PARTLY_STALE))) {
+      return false;
+    }
+    DeviceNode device = backup.content().device();
+    Ticket ticket = new Ticket(device.name(), backup.listed().id(), "%016x".formatted(++restores));
+    putBack(backup.content());
+    tickets.put(device.name(), Optional.of(ticket));
+    world.trace().say(device.name(), "is restored from a backup");
+    device.logAtNextStart(new Restoration(ticket.id(), ticket.copy(), "operator").entry());
+    return true;
+  }
+
+  private Optional<Ticket> ticket(String device) {
+    return tickets.getOrDefault(device, Optional.empty());
+  }
+
+  /** Returns the ticket of a device's restore, while the record lacks it. */
+  Optional<Ticket> unlisted(Ring ring, String device) {
+    return ticket(device).filter(ticket -> ring.policy().custody().restore(ticket.id()).isEmpty());
+  }
+}
