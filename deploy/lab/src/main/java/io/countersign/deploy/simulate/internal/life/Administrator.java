@@ -107,7 +107,7 @@ final class Administrator {
           RingChange change = RingChange.of(ring).revoke(name);
           for (Loss loss :
               LockChanges.losses(ring, change.configuration(world.now()), locks, losing)) {
-            world.trace().say("administrator", "confirms to " + loss.phrase());
+            world.trace().say("administrator", "is told: " + loss.phrase());
             if (loss.losesKey()) {
               forfeited.addAll(loss.keys());
             }
