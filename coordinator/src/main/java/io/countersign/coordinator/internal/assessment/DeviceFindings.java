@@ -5,6 +5,7 @@ import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.DeviceCondition;
 import java.util.ArrayList;
@@ -125,17 +126,22 @@ final class DeviceFindings {
     ring.messageServerOf(device)
         .filter(server -> !server.revoked())
         .ifPresent(server -> cure.add(Cures.start(ring, server.name())));
-    List<String> gone =
-        shares.status().devices().stream()
-            .filter(one -> one.state().equals("down") || broken.contains(one.name()))
-            .map(StatusView.DeviceView::name)
-            .toList();
     // Each other device that is down has its own finding, and may yet be started.
     Replacement replacement =
         new Replacement(shares, Stream.concat(Stream.of(device), broken.stream()).toList());
-    List<Step> lost =
-        new Replacement(shares, gone).isPossible() ? replacement.steps() : restore(device);
-    lost.forEach(step -> cure.add(step.onlyIf(IF_LOST)));
+    List<Ring.KeySet> doomed = dependingOn(device);
+    if (isReplaceable()) {
+      replacement.steps().forEach(step -> cure.add(step.onlyIf(IF_LOST)));
+    } else if (doomed.isEmpty() || doomed.stream().anyMatch(Shares::isAdmin)) {
+      restore(device).forEach(step -> cure.add(step.onlyIf(IF_LOST)));
+    } else {
+      String keys = String.join(",", doomed.stream().map(Ring.KeySet::name).toList());
+      cure.add(putBack(device).onlyIf(IF_LOST + ", and a copy of it exists"));
+      cure.add(
+          Step.run("member", "revoke", device, "--lose-key", keys)
+              .administered()
+              .onlyIf(IF_LOST + ", and no copy of it exists"));
+    }
     return new Finding(
         "device-down",
         "device " + device,
@@ -144,15 +150,47 @@ final class DeviceFindings {
         cure);
   }
 
+  private List<String> devicesDown() {
+    return shares.status().devices().stream()
+        .filter(one -> one.state().equals("down") && !ring.revokes(one.name()))
+        .map(StatusView.DeviceView::name)
+        .toList();
+  }
+
+  /** Returns true if the devices that work now can deal new shares. */
+  private boolean isReplaceable() {
+    return new Replacement(shares, Stream.concat(devicesDown().stream(), broken.stream()).toList())
+        .isPossible();
+  }
+
+  /** Returns the keys that are lost with a device's directory, whatever else is restored. */
+  private List<Ring.KeySet> dependingOn(String device) {
+    return shares.livingAt(device).stream()
+        .filter(
+            key ->
+                shares.holders(key).stream()
+                        .filter(one -> !KeyEpochs.absent(ring, key.name()).contains(one))
+                        .filter(
+                            one ->
+                                shares.isInCopy(key, one)
+                                    || !(one.equals(device) || shares.of(key, one).isBroken()))
+                        .count()
+                    < key.record().threshold())
+        .toList();
+  }
+
+  private static Step putBack(String device) {
+    return Step.byHand(
+        "put back the newest copy of the directory of %s, because no listed backup has its shares (docs/operate/recovery.md)"
+            .formatted(device));
+  }
+
   /** Below its threshold a key cannot be reshared, so only a copy gives a device its shares. */
   private List<Step> restore(String device) {
     List<Ring.KeySet> keys = shares.livingAt(device);
     long copied = keys.stream().filter(key -> shares.isInCopy(key, device)).count();
     if (copied == 0) {
-      return List.of(
-          Step.byHand(
-              "put back the newest copy of the directory of %s, because no listed backup has its shares (docs/operate/recovery.md)"
-                  .formatted(device)));
+      return List.of(putBack(device));
     }
     List<String> options = new ArrayList<>(List.of("FILE", "--card", "CARD", "--card", "CARD"));
     if (broken.contains(device)) {
@@ -228,14 +266,32 @@ final class DeviceFindings {
                 .formatted(who, Wording.keys(locked)));
       }
     }
-    Replacement replacement = new Replacement(shares, broken);
     return new Finding(
         missing ? "share-missing" : "lock-lost",
         Wording.of("device", broken),
         State.NEEDS_STEP,
         String.join("; ", reasons) + effect(broken),
-        replacement.isPossible()
-            ? replacement.steps()
-            : broken.stream().flatMap(device -> restore(device).stream()).toList());
+        cureLostShares());
+  }
+
+  /** An order that needs a device that is down would only stand still. */
+  private List<Step> cureLostShares() {
+    Replacement replacement = new Replacement(shares, broken);
+    if (isReplaceable()) {
+      return replacement.steps();
+    }
+    List<Step> restores = broken.stream().flatMap(device -> restore(device).stream()).toList();
+    boolean copied =
+        shares.living().stream()
+            .anyMatch(
+                key ->
+                    shares.holders(key, Share::isBroken).stream()
+                        .anyMatch(one -> shares.isInCopy(key, one)));
+    return copied || !replacement.isPossible()
+        ? restores
+        : List.of(
+            Step.byHand(
+                "first bring back %s, because too few devices can deal new shares"
+                    .formatted(Wording.list(devicesDown()))));
   }
 }

@@ -129,6 +129,16 @@ class AssessmentTest {
   }
 
   @Test
+  void aKeyThatDependsOnALostDirectoryIsGivenUpByName() {
+    lock(Custody.Storage.REQUEST);
+    reports.lock("device-1", LockState.LOCKED, "lost", "ada").state("down", "device-2");
+
+    assertThat(assessment().findings().stream().flatMap(one -> commands(one).stream()))
+        .contains("member revoke device-2 --lose-key main")
+        .noneMatch(line -> line.startsWith("device replace"));
+  }
+
+  @Test
   void aLockForEarlierCardsDependsOnThoseCards() {
     lock(Custody.Storage.REQUEST);
     DEVICES.forEach(one -> reports.lock(one, LockState.LOCKED, "for earlier cards", "ada", "bo"));

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.change;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.review.internal.KeyNames;
 import io.countersign.deploy.review.internal.LockCards;
 import io.countersign.deploy.review.internal.LockLoss;
@@ -11,6 +12,8 @@ import io.countersign.deploy.review.internal.Losses;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,10 +51,57 @@ public final class LockChanges {
    * @throws AdminException if it loses another key, or may do so
    */
   public static List<Loss> losses(
-      Ring ring, Configuration after, LocksView locks, Set<String> losing) {
-    List<Loss> losses = Losses.of(ring, after, assess(ring.configuration(), after, locks, losing));
+      Ring ring,
+      Configuration after,
+      LocksView locks,
+      List<StatusView.DeviceView> devices,
+      Set<String> losing) {
+    Configuration before = ring.configuration();
+    List<Loss> losses =
+        new ArrayList<>(Losses.of(ring, after, assess(before, after, locks, losing)));
     LossConsent.require(losses, losing);
+    for (KeyRecord key : changed(before, after)) {
+      if (losses.stream().noneMatch(loss -> loss.losesKey() && loss.keys().contains(key.name()))) {
+        doubt(key, before, after, locks, devices).ifPresent(losses::add);
+      }
+    }
+    losses.sort(Comparator.comparing(Loss::kind));
     return losses;
+  }
+
+  /** A revocation never waits for a device, although one that is down may be gone for good. */
+  private static Optional<Loss> doubt(
+      KeyRecord key,
+      Configuration before,
+      Configuration after,
+      LocksView locks,
+      List<StatusView.DeviceView> devices) {
+    Map<String, LockCards> was = LockCards.of(before, key.name());
+    List<String> unknown = new ArrayList<>();
+    int known = 0;
+    boolean cardLeaves = false;
+    for (Map.Entry<String, LockCards> next : LockCards.of(after, key.name()).entrySet()) {
+      String device = next.getKey();
+      LockCards recorded = was.getOrDefault(device, next.getValue());
+      cardLeaves |= !next.getValue().all().containsAll(recorded.all());
+      if (reported(locks, key.name(), device).isEmpty() || !hasShare(devices, device, key)) {
+        unknown.add(device);
+      } else if (lock(locks, key.name(), device, recorded).within(next.getValue()).suffice(after)) {
+        known++;
+      }
+    }
+    return cardLeaves && known < key.threshold() && !unknown.isEmpty()
+        ? Optional.of(Loss.ofDoubt(key.name(), unknown))
+        : Optional.empty();
+  }
+
+  /** The lock of an old copy may open, and hold only an earlier share. */
+  private static boolean hasShare(
+      List<StatusView.DeviceView> devices, String device, KeyRecord key) {
+    return devices.stream()
+        .filter(view -> view.name().equals(device))
+        .flatMap(view -> view.keys().stream())
+        .anyMatch(label -> label.startsWith(key.name() + "/"));
   }
 
   /**

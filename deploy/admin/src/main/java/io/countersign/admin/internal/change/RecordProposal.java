@@ -72,11 +72,11 @@ final class RecordProposal {
     Configuration content = begun.orElse(wanted);
     int version = format.choose(content, begun.isPresent());
     Configuration before = ring().configuration();
-    LocksView locks =
+    List<Loss> losses =
         LockChanges.changed(before, content).isEmpty()
-            ? new LocksView(List.of())
-            : session.api().locks();
-    List<Loss> losses = LockChanges.losses(ring(), content, locks, losing);
+            ? LockChanges.losses(ring(), content, new LocksView(List.of()), List.of(), losing)
+            : LockChanges.losses(
+                ring(), content, session.api().locks(), session.api().status().devices(), losing);
     List<String> lines = new ArrayList<>(ChangeSummary.lines(losses, before, content, shortened));
     lines.addAll(warnings);
     lines.addAll(LockChanges.reminders(before, content, losses));

@@ -67,6 +67,17 @@ class LockChangesTest {
         new LocksView(List.of()));
   }
 
+  @Test
+  void aRevocationWarnsIfTheKeyThenDependsOnDevicesThatDoNotReport() {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    lockMain();
+    Configuration after = RingChange.of(ring).revoke("bo").configuration(Instant.now());
+
+    assertThat(LockChanges.losses(ring, after, new LocksView(List.of()), List.of(), Set.of()))
+        .extracting(Loss::phrase)
+        .startsWith("perhaps lose key main for good");
+  }
+
   private static void assess(Configuration before, Configuration after, LocksView locks) {
     assertThat(LockChanges.assess(before, after, locks, Set.of())).isEmpty();
   }

@@ -22,6 +22,8 @@ public record Loss(Kind kind, List<String> keys, String phrase, String text) {
     DEVICES,
     /** A key has too few approvers to consent to new ones. */
     OWNERS,
+    /** Too few of a key's locks are known to open afterwards. */
+    DOUBT,
     /** A key does not sign until it gets approvers. */
     APPROVERS,
     /** A device's locked share could not be opened. */
@@ -40,6 +42,19 @@ public record Loss(Kind kind, List<String> keys, String phrase, String text) {
   /** Returns true if something stops working at once. */
   public boolean isGrave() {
     return kind != Kind.SPARE && kind != Kind.COPY;
+  }
+
+  /**
+   * Returns the warning for a key whose fate depends on devices that say nothing of their locks.
+   */
+  public static Loss ofDoubt(String key, List<String> unknown) {
+    String phrase = "perhaps lose %s for good".formatted(KeyNames.of(key));
+    return new Loss(
+        Kind.DOUBT,
+        List.of(key),
+        phrase,
+        "This will %s: it then depends on %s, where no locked share is known to open. To lose nothing, first cure what 'countersign status' finds."
+            .formatted(phrase, String.join(", ", unknown)));
   }
 
   static Loss ofKey(Kind kind, String key, String why) {

@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.change.LockChanges;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.review.internal.Loss;
 import io.countersign.deploy.simulate.internal.reshare.ReshareScenario;
 import io.countersign.deploy.simulate.internal.site.Calls;
@@ -97,23 +98,23 @@ final class Administrator {
     return change(
         "revokes " + name,
         ring -> {
-          LocksView locks =
-              requester
-                  .locks()
-                  .orElseThrow(
-                      () ->
-                          new AdminException(
-                              AdminException.Reason.REFUSED, "the coordinator is down"));
+          LocksView locks = requester.locks().orElseThrow(Administrator::unreachable);
+          StatusView status = requester.status().orElseThrow(Administrator::unreachable);
           RingChange change = RingChange.of(ring).revoke(name);
           for (Loss loss :
-              LockChanges.losses(ring, change.configuration(world.now()), locks, losing)) {
+              LockChanges.losses(
+                  ring, change.configuration(world.now()), locks, status.devices(), losing)) {
             world.trace().say("administrator", "is told: " + loss.phrase());
-            if (loss.losesKey()) {
+            if (loss.losesKey() || loss.kind() == Loss.Kind.DOUBT) {
               forfeited.addAll(loss.keys());
             }
           }
           return change;
         });
+  }
+
+  private static AdminException unreachable() {
+    return new AdminException(AdminException.Reason.REFUSED, "the coordinator is down");
   }
 
   /** Returns the keys whose loss a change has named beforehand. */

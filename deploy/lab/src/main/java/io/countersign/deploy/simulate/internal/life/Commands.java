@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -38,12 +39,12 @@ final class Commands {
   private static final int UNLOCKS = 3;
 
   private final Life.Cast cast;
-  private final Examiner examiner;
+
   private final Staffing staffing;
 
-  Commands(Life.Cast cast, Examiner examiner, Staffing staffing) {
+  Commands(Life.Cast cast, Staffing staffing) {
     this.cast = cast;
-    this.examiner = examiner;
+
     this.staffing = staffing;
   }
 
@@ -56,7 +57,8 @@ final class Commands {
       case "ring renew" -> cast.administrator().renewCards();
       case "ring take" -> cast.administrator().finishBegun();
       case "member add" -> staffing.enrol();
-      case "member revoke" -> change(typed, ring -> Changes.revoke(ring, operands.get(0)));
+      case "member revoke" ->
+          cast.administrator().revoke(operands.get(0), Set.copyOf(typed.values("--lose-key")));
       case "key delete" -> change(typed, ring -> Changes.deleteKey(ring, operands.get(0)));
       case "key unlock" -> cast.requester().unlock(operands.get(0));
       case "key refresh" ->
@@ -158,7 +160,7 @@ final class Commands {
   }
 
   private List<String> inState(String state) {
-    return examiner.status().stream()
+    return cast.requester().status().stream()
         .flatMap(status -> status.devices().stream())
         .filter(device -> device.state().equals(state))
         .map(StatusView.DeviceView::name)

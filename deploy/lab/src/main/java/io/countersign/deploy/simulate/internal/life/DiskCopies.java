@@ -113,8 +113,14 @@ final class DiskCopies {
     }
     DeviceNode device = backup.content().device();
     Ticket ticket = new Ticket(device.name(), backup.listed().id(), "%016x".formatted(++restores));
-    putBack(backup.content());
-    tickets.put(device.name(), Optional.of(ticket));
+    // The command adds the newer records, so a share is never locked for earlier cards.
+    SimulatedDisk.Backup old = backup.content().disk();
+    var disk =
+        new SimulatedDisk.Backup(
+            old.segments(), old.told(), old.entries(), machines.numberedRecords(), old.mark());
+    putBack(new Snapshot(device, disk, backup.content().files(), Optional.of(ticket)));
+    checker.kept(device.name(), disk.records().size());
+
     world.trace().say(device.name(), "is restored from a backup");
     device.logAtNextStart(new Restoration(ticket.id(), ticket.copy(), "operator").entry());
     return true;

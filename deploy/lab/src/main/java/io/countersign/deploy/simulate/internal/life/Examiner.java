@@ -3,14 +3,12 @@ package io.countersign.deploy.simulate.internal.life;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorCommand.Reply;
 import io.countersign.coordinator.LocksView;
-import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.simulate.internal.site.Calls;
-import io.countersign.deploy.simulate.internal.site.Client;
 import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -56,10 +54,6 @@ final class Examiner {
     throw calls.broken("I9", "the assessment", "is wrong: " + String.join("; ", errors));
   }
 
-  Optional<StatusView> status() {
-    return calls.call(to -> new CoordinatorCommand.GetStatus(Client.NAME, to));
-  }
-
   private Optional<Facts> facts() {
     List<String> promised =
         calls.<Reply>call(CoordinatorCommand.GetProgress::new).stream()
@@ -68,7 +62,8 @@ final class Examiner {
             .toList();
     var orders = cast.requester().orders();
     Optional<LocksView> locks = cast.requester().locks();
-    return status()
+    return cast.requester()
+        .status()
         .flatMap(status -> locks.map(known -> new Facts.Reports(status, known, orders, promised)))
         .map(
             reports ->

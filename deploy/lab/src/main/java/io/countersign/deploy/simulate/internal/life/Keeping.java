@@ -267,12 +267,18 @@ final class Keeping {
   }
 
   void loseDevice() {
-    DeviceNode device = any(machines.alive());
-    if (canSpare(device)) {
-      world.trace().say(device.name(), "is lost for good");
-      device.retire();
+    if (lose(any(machines.alive()))) {
       perhapsFinish();
     }
+  }
+
+  boolean lose(DeviceNode device) {
+    if (!canSpare(device)) {
+      return false;
+    }
+    world.trace().say(device.name(), "is lost for good");
+    device.retire();
+    return true;
   }
 
   /**

@@ -5,7 +5,6 @@ import io.countersign.deploy.simulate.internal.fault.Nemesis;
 import io.countersign.deploy.simulate.internal.runtime.Trace;
 import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.Client;
-import io.countersign.deploy.simulate.internal.site.DeviceNode;
 import io.countersign.deploy.simulate.internal.site.Site;
 import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.deploy.simulate.internal.storage.Scratch;
@@ -91,6 +90,7 @@ public final class Life {
     ROLL_BACK_OVER_REFRESH(0),
     LOSE_CUSTODIAN(0),
     REPLACE_BACKED_UP(0),
+    STRAND_LOCK_AND_LOSE_DEVICE(0),
     // The rest need a hostile coordinator.
     COMMIT_TWICE(4),
     WITHHOLD_RECORD(2),
@@ -181,7 +181,7 @@ public final class Life {
     cast = Cast.of(world, founding, plan.version());
     staffing = new Staffing(cast, plan.hostile());
     examiner = new Examiner(cast);
-    operator = new Operator(cast, examiner, new Commands(cast, examiner, staffing));
+    operator = new Operator(cast, examiner, new Commands(cast, staffing));
     keeping = new Keeping(cast, operator);
     crls = new Crls(cast);
     nemesis = new Nemesis(world, cast.site().network, cast.site().nodes, List.of());
@@ -284,8 +284,10 @@ public final class Life {
       case BACK_UP -> keeping.backUp();
       case RESTORE -> keeping.restore();
       case ROLL_BACK -> keeping.rollBack();
-      case STRAND_LOCK -> strand(cast.machines().alive().subList(0, 1));
-      case STRAND_ALL_LOCKS -> strand(cast.machines().alive());
+      case STRAND_LOCK -> strand(1, () -> {});
+      case STRAND_ALL_LOCKS -> strand(cast.machines().alive().size(), () -> {});
+      case STRAND_LOCK_AND_LOSE_DEVICE ->
+          strand(1, () -> keeping.lose(cast.machines().alive().get(1)));
       case ROLL_BACK_OVER_REFRESH -> keeping.rollBackOverRefresh();
       case LOSE_CUSTODIAN -> {
         keeping.backUp();
@@ -301,9 +303,9 @@ public final class Life {
     }
   }
 
-  private void strand(List<DeviceNode> devices) {
+  private void strand(int locks, Runnable meanwhile) {
     keeping.lock(Client.KEY, Custody.Storage.REQUEST);
-    staffing.outdateLocks(devices);
+    staffing.outdateLocks(cast.machines().alive().subList(0, locks), meanwhile);
   }
 
   private void commitTwice() {

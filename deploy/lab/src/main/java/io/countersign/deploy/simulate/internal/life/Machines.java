@@ -121,10 +121,15 @@ final class Machines implements AutoCloseable {
     }
   }
 
-  /** Starts a node with an empty log and all records. */
-  private void install(Node node) {
+  Map<Long, String> numberedRecords() {
     Map<Long, String> all = new TreeMap<>();
     records.records().forEach(text -> all.put(all.size() + 1L, text));
+    return all;
+  }
+
+  /** Starts a node with an empty log and all records. */
+  private void install(Node node) {
+    Map<Long, String> all = numberedRecords();
     node.disk().restore(new SimulatedDisk.Backup(Map.of(), Map.of(), 0, all, null));
     quorums.kept(node.name(), all.size());
     node.disk().fill(false);

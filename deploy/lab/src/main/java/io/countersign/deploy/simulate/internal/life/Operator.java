@@ -90,7 +90,9 @@ final class Operator {
   private boolean holds(String condition, String subject) {
     return switch (condition) {
       case "" -> true;
-      case "its directory is lost" -> cast.machines().dead().contains(subject);
+      case "its directory is lost, and a copy of it exists" -> false;
+      case "its directory is lost", "its directory is lost, and no copy of it exists" ->
+          cast.machines().dead().contains(subject);
       // What stops an order for good has a finding of its own, so every other must complete.
       case "it cannot go on" -> false;
       default -> throw cast.calls().broken("I9", "the cure", "asks whether " + condition);

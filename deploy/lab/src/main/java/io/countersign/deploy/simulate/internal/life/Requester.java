@@ -7,6 +7,7 @@ import io.countersign.coordinator.CoordinatorCommand.Reply;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.status.OpenShares;
 import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.Client;
@@ -227,6 +228,10 @@ final class Requester {
 
   void cancel(Errand errand) {
     calls.<Reply>call(to -> new CoordinatorCommand.Cancel(errand.id(), Client.NAME, to));
+  }
+
+  Optional<StatusView> status() {
+    return calls.call(to -> new CoordinatorCommand.GetStatus(Client.NAME, to));
   }
 
   /** Returns the locks as the devices report them; empty if the coordinator is down. */

@@ -129,7 +129,7 @@ final class Staffing {
   }
 
   /** Replaces a card and revokes another, while these devices miss the unlocking in between. */
-  void outdateLocks(List<? extends Node> missing) {
+  void outdateLocks(List<? extends Node> missing, Runnable meanwhile) {
     List<String> two = new ArrayList<>(people.humans());
     Collections.shuffle(two, random);
     replaceCard(two.get(0), false);
@@ -139,7 +139,8 @@ final class Staffing {
       Founding.KEYS.forEach(requester::unlock);
     }
     missing.forEach(Node::start);
-    calls.runFor(REPORTED);
+    meanwhile.run();
+    calls.runFor(Nemesis.RESTORING);
     revoke(two.get(1));
   }
 

@@ -196,7 +196,7 @@ public final class SimulatedDisk {
   /** Replaces the log, the records and the mark with a backup. No process may be running. */
   public void restore(Backup backup) {
     segments.clear();
-    segments.putAll(backup.segments());
+    backup.segments().forEach((number, file) -> segments.put(number, file.durableCopy()));
     told.clear();
     told.putAll(backup.told());
     entries = backup.entries();

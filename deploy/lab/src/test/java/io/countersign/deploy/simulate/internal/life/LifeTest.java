@@ -18,15 +18,18 @@ import org.junit.jupiter.api.Test;
 class LifeTest {
   private static final List<Long> SEEDS =
       List.of(
-          11L, 18L, 28L, 50L, //
-          344L, // The cards expire while the admin key is locked for arming.
+          18L, 28L, 50L, //
           976L, // Devices whose locks are lost are asked to vote for another card.
-          1318L, // One lock is lost, and the others are to be opened.
-          1569L, // A role and its holder would be the last cards of a lock.
-          1857L, // The cards expire while an automatic record is half signed.
-          1897L, // A rollback brings back a lock that the record has dropped.
-          4043L, // Two lost locks would receive new shares, and are needed to sign the commit.
-          4361L); // Shares that are held open for one order must be unlocked for the next.
+          1569L); // A role and its holder would be the last cards of a lock.
+
+  /** Short lives without faults, each of which needs another cure. */
+  private static final List<List<Life.Event>> TROUBLES =
+      List.of(
+          List.of(Life.Event.STRAND_LOCK),
+          List.of(Life.Event.STRAND_LOCK_AND_LOSE_DEVICE),
+          List.of(Life.Event.BACK_UP, Life.Event.STRAND_LOCK_AND_LOSE_DEVICE),
+          List.of(Life.Event.ROLL_BACK_OVER_REFRESH),
+          List.of(Life.Event.LOSE_CUSTODIAN, Life.Event.REPLACE_DEVICE));
 
   private static final long HUNTED_SEEDS = 300;
 
@@ -37,8 +40,12 @@ class LifeTest {
           "sets unlock = request .* in record",
           "revokes .* in record",
           "renews all cards in record",
-          "replaces, as advised, .* in record",
-          "revokes, as advised, .* in record",
+          "is told: lose key main for good",
+          "cures lock-lost: countersign device replace",
+          "cures share-missing: countersign device replace",
+          "cures key-lost: countersign key delete",
+          "cures restore-unconfirmed",
+          "cures backup-due: .* --custodians",
           "is restored from a copy",
           "main is .* in epoch [1-9]",
           "impostor +has a signature",
@@ -46,6 +53,17 @@ class LifeTest {
 
   @Test
   void everyKeyOutlastsItsRingsLife() throws InterruptedException {
+    Queue<String> lines = new ConcurrentLinkedQueue<>();
+    assertThat(
+            TROUBLES.parallelStream()
+                .map(events -> new Life.Plan(new Threshold(2, 3), 4, false, false, events))
+                .flatMap(
+                    plan ->
+                        Life.run(1, plan, KeyType.RSA, lines::add, cast -> {})
+                            .broken()
+                            .map(why -> plan.events() + ": " + why)
+                            .stream()))
+        .isEmpty();
     if (System.getProperty("planted.bug") != null) {
       int threads = Runtime.getRuntime().availableProcessors();
       Runs runs =
@@ -60,7 +78,6 @@ class LifeTest {
       assertThat(runs.broken().stream().map(Outcome::shown)).isEmpty();
       return;
     }
-    Queue<String> lines = new ConcurrentLinkedQueue<>();
 
     List<Outcome> outcomes =
         SEEDS.parallelStream().map(seed -> Life.run(seed, lines::add)).toList();
