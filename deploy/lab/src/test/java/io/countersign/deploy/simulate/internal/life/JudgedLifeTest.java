@@ -63,7 +63,7 @@ class JudgedLifeTest {
 
     Verdict verdict = Judge.judge(folder);
     assertThat(verdict.findings()).isEmpty();
-    assertThat(verdict.signed()).isEqualTo(7);
+    assertThat(verdict.signed()).isEqualTo(8);
 
     Files.copy(mandates.get(0), mandates.get(1), StandardCopyOption.REPLACE_EXISTING);
     assertThat(Judge.judge(folder).findings())
