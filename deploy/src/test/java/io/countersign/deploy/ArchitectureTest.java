@@ -222,7 +222,13 @@ class ArchitectureTest {
   @Test
   void packagesFormNoCycle() {
     // The protocol module has no root package, so its shared internal packages stand alone.
-    check(cycleFree(name -> name.replaceFirst("(?<!protocol)\\.internal(\\..*)?$", "")));
+    // So do the lab's commands, whose module comes after that of the command line.
+    check(
+        cycleFree(
+            name ->
+                name.endsWith(".cli.internal.lab")
+                    ? name
+                    : name.replaceFirst("(?<!protocol)\\.internal(\\..*)?$", "")));
   }
 
   @Test

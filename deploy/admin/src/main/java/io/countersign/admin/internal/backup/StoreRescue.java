@@ -10,6 +10,7 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.service.internal.assessment.StoreFacts;
 import io.countersign.service.internal.node.EarlierStores;
 import io.countersign.service.internal.node.ServiceNode;
 import java.io.IOException;
@@ -58,7 +59,7 @@ final class StoreRescue {
     for (Path store : stores.stream().filter(Files::isDirectory).toList()) {
       Path copy =
           PrivateFiles.temporary(
-              PrivateFiles.folder(folder.resolve(EarlierStores.FOLDER)), "replaced-");
+              PrivateFiles.folder(folder.resolve(StoreFacts.EARLIER_STORES)), "replaced-");
       try (Stream<Path> rows = Files.list(store)) {
         for (Path row : rows.filter(Files::isRegularFile).toList()) {
           PrivateFiles.create(

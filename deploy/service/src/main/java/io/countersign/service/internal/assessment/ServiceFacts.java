@@ -1,7 +1,6 @@
 package io.countersign.service.internal.assessment;
 
 import io.countersign.service.internal.logon.CriticalSettings;
-import io.countersign.service.internal.node.State;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -7,9 +7,6 @@ import static io.countersign.coordinator.internal.assessment.Finding.State.UNKNO
 
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.service.internal.node.EarlierStores;
-import io.countersign.service.internal.node.StoreOnly;
-import io.countersign.service.internal.node.StoreSurvey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +86,7 @@ record StoreAssessment(ServiceFacts facts) {
     if (keys.missing() == 0) {
       return Optional.empty();
     }
-    String list = facts.folder().resolve(StoreSurvey.MISSING).toString();
+    String list = facts.folder().resolve(StoreFacts.MISSING_LIST).toString();
     if (facts.store().shared()) {
       Step restore =
           Step.byHand(
@@ -117,7 +114,7 @@ record StoreAssessment(ServiceFacts facts) {
     String node = facts.node();
     List<Step> cure = new ArrayList<>();
     for (String id : keys.wanted()) {
-      String place = facts.folder().resolve(EarlierStores.FOLDER).resolve(id).toString();
+      String place = facts.folder().resolve(StoreFacts.EARLIER_STORES).resolve(id).toString();
       Step fetch =
           id.equals(StoreFacts.FORMER)
               ? Step.byHand("copy the former service's store to " + place)
@@ -165,7 +162,8 @@ record StoreAssessment(ServiceFacts facts) {
   }
 
   private Finding unsaved(StoreFacts.Keys keys) {
-    String text = "the ring cannot give back the keys in its file '" + StoreOnly.LIST + "'";
+    String text =
+        "the ring cannot give back the keys in its file '" + StoreFacts.STORE_ONLY_LIST + "'";
     return facts.store().shared()
         ? finding(
             "database-backup",

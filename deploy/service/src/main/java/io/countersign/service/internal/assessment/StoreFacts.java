@@ -13,6 +13,15 @@ import java.util.Optional;
  * @param keys empty if they have not been read since the service was unsealed
  */
 public record StoreFacts(boolean shared, boolean usable, boolean damaged, Optional<Keys> keys) {
+  /** The directory, in the service's own, whose stores an unsealing merges. */
+  public static final String EARLIER_STORES = "earlier-stores";
+
+  /** The file that lists the keys which only the store has. */
+  public static final String STORE_ONLY_LIST = "store-only";
+
+  /** The file that lists the keys which data named, and which could not be had. */
+  public static final String MISSING_LIST = "keys-missing";
+
   /** The name of an earlier store of which the ring lists no backup. */
   public static final String FORMER = "former";
 

@@ -3,7 +3,7 @@ package io.countersign.service.internal.http;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.FindingMetric;
 import io.countersign.deploy.web.internal.Reply;
-import io.countersign.service.internal.node.State;
+import io.countersign.service.internal.assessment.State;
 import io.countersign.service.internal.node.Status;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;

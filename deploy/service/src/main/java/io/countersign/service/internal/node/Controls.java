@@ -1,9 +1,11 @@
 package io.countersign.service.internal.node;
 
+import io.countersign.coordinator.Admission;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.assessment.ServiceAssessment;
 import io.countersign.service.internal.assessment.ServiceFacts;
+import io.countersign.service.internal.assessment.State;
 import io.countersign.service.internal.policy.Policy;
 import java.time.Duration;
 import java.util.Optional;

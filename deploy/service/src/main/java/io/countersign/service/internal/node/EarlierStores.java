@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
  * before its first key.
  */
 public final class EarlierStores {
-  public static final String FOLDER = "earlier-stores";
 
   /** The file in which a restore names the backup that the store is from. */
   private static final String RESTORED = "store-restored";
@@ -89,7 +88,7 @@ public final class EarlierStores {
     List<String> merged = marks(MERGED);
     return marks(WANTED).stream()
         .filter(name -> !merged.contains(name))
-        .filter(name -> Files.notExists(folder.resolve(FOLDER).resolve(name)))
+        .filter(name -> Files.notExists(folder.resolve(StoreFacts.EARLIER_STORES).resolve(name)))
         .toList();
   }
 
@@ -110,10 +109,10 @@ public final class EarlierStores {
 
   /** Returns the stores in a service's directory that are not merged yet. */
   public static List<Path> placed(Path folder) throws IOException {
-    if (!Files.isDirectory(folder.resolve(FOLDER))) {
+    if (!Files.isDirectory(folder.resolve(StoreFacts.EARLIER_STORES))) {
       return List.of();
     }
-    try (Stream<Path> all = Files.list(folder.resolve(FOLDER))) {
+    try (Stream<Path> all = Files.list(folder.resolve(StoreFacts.EARLIER_STORES))) {
       return all.filter(one -> NAME.matcher(nameOf(one)).matches() && Files.isDirectory(one))
           .sorted()
           .toList();

@@ -1,6 +1,7 @@
 package io.countersign.service.internal.node;
 
 import io.countersign.service.internal.assessment.ServiceFacts;
+import io.countersign.service.internal.assessment.State;
 import io.countersign.service.internal.assessment.StoreFacts;
 import io.countersign.service.internal.logon.CriticalSettings;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.RecordTaker;
+import io.countersign.service.internal.assessment.State;
 import io.countersign.service.internal.ops.KeyLabels;
 import io.countersign.service.internal.policy.Label;
 import io.countersign.service.internal.policy.Policy;

@@ -2,6 +2,7 @@ package io.countersign.service.internal.node;
 
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.assessment.State;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;

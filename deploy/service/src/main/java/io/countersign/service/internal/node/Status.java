@@ -1,5 +1,7 @@
 package io.countersign.service.internal.node;
 
+import io.countersign.service.internal.assessment.State;
+
 /**
  * A service's condition, as {@code GET /v1/health} shows it to anybody.
  *

@@ -1,6 +1,7 @@
 package io.countersign.service.internal.node;
 
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.service.internal.assessment.StoreFacts;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.link.Catalogue;
 import java.io.IOException;
@@ -19,13 +20,12 @@ import java.util.stream.Collectors;
  * lists them in a file of its directory, and each backup leaves a copy of that list beside it.
  */
 public final class StoreOnly {
-  public static final String LIST = "store-only";
 
   private StoreOnly() {}
 
   /** Returns the list in a service's directory, or empty if the service has not written one. */
   public static Optional<List<String>> listed(Path folder) throws IOException {
-    return read(folder.resolve(LIST));
+    return read(folder.resolve(StoreFacts.STORE_ONLY_LIST));
   }
 
   /**
@@ -34,18 +34,20 @@ public final class StoreOnly {
    * @param names the list as it was before the store was read
    */
   public static void saved(Path folder, String copy, List<String> names) throws IOException {
-    write(folder.resolve(LIST + "." + copy), names);
+    write(folder.resolve(StoreFacts.STORE_ONLY_LIST + "." + copy), names);
   }
 
   /** Returns true if it is known what a backup holds. Release 0.2.0 noted nothing. */
   public static boolean isKnown(Path folder, String copy) {
-    return Files.exists(folder.resolve(LIST + "." + copy));
+    return Files.exists(folder.resolve(StoreFacts.STORE_ONLY_LIST + "." + copy));
   }
 
   /** Returns those of the names that a backup lacks. */
   public static List<String> lacking(Path folder, String copy, List<String> names)
       throws IOException {
-    Set<String> saved = new HashSet<>(read(folder.resolve(LIST + "." + copy)).orElse(List.of()));
+    Set<String> saved =
+        new HashSet<>(
+            read(folder.resolve(StoreFacts.STORE_ONLY_LIST + "." + copy)).orElse(List.of()));
     return names.stream().filter(name -> !saved.contains(name)).toList();
   }
 
@@ -59,7 +61,7 @@ public final class StoreOnly {
         .forEach(names::add);
     keys.rows(Catalogue.OWNER).list("").forEach(row -> names.add("release data " + row.name()));
     if (!listed(folder).equals(Optional.of(names))) {
-      write(folder.resolve(LIST), names);
+      write(folder.resolve(StoreFacts.STORE_ONLY_LIST), names);
     }
     return names;
   }

@@ -32,8 +32,6 @@ import org.slf4j.LoggerFactory;
 
 /** Gathers the {@link StoreFacts}, so that a health check never waits for a store. Thread-safe. */
 public final class StoreSurvey {
-  /** The file that lists the keys which data named, and which could not be had. */
-  public static final String MISSING = "keys-missing";
 
   /** The same for those that the policy can let a retired root key give. */
   private static final String OF_RETIRED_ROOT = "keys-of-retired-root";
@@ -154,7 +152,7 @@ public final class StoreSurvey {
       earlier.want(ring.ids());
     }
     list(OF_RETIRED_ROOT, curable);
-    list(MISSING, lacking);
+    list(StoreFacts.MISSING_LIST, lacking);
     missed.clear();
     return new StoreFacts.Keys(
         keys.rootVersion(),
@@ -186,7 +184,7 @@ public final class StoreSurvey {
   /** Returns the keys that were missed, and that are still neither at hand nor given up. */
   private List<String> missing(KeyServer keys, List<KeyInfo> stored, Optional<Policy> inForce)
       throws IOException {
-    List<String> listed = new ArrayList<>(listed(MISSING));
+    List<String> listed = new ArrayList<>(listed(StoreFacts.MISSING_LIST));
     listed.addAll(listed(OF_RETIRED_ROOT));
     missed.addAll(keys.takeMissed());
     listed.forEach(missed::remove);

@@ -3,7 +3,6 @@ package io.countersign.service.internal.assessment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.service.internal.node.State;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

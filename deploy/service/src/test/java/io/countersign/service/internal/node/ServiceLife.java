@@ -9,6 +9,7 @@ import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.assessment.ServiceAssessment;
+import io.countersign.service.internal.assessment.StoreFacts;
 import io.countersign.service.internal.keys.KeyInfo;
 import io.countersign.service.internal.ops.Result;
 import io.countersign.service.internal.policy.Consistency;
@@ -379,7 +380,7 @@ final class ServiceLife {
       service.lenient.clear();
       service.policy = service.nextPolicy();
     } else if (action.endsWith("delete that file")) {
-      Path list = service.folder.resolve(StoreSurvey.MISSING);
+      Path list = service.folder.resolve(StoreFacts.MISSING_LIST);
       List<String> lost = Files.readAllLines(list);
       assertThat(items)
           .as("outputs that are called lost")

@@ -15,6 +15,8 @@ import io.countersign.deploy.config.ConfigException;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.assessment.ServiceFacts;
+import io.countersign.service.internal.assessment.State;
+import io.countersign.service.internal.assessment.StoreFacts;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.Label;
 import io.countersign.service.internal.keys.Roots;
@@ -292,7 +294,7 @@ final class SimulatedService implements AutoCloseable {
       EarlierStores.restored(folder, backup.id());
     }
     for (FailingStorage one : old) {
-      place(one, folder.resolve(EarlierStores.FOLDER).resolve("replaced-" + copies.size()));
+      place(one, folder.resolve(StoreFacts.EARLIER_STORES).resolve("replaced-" + copies.size()));
     }
     restart();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.assessment.State;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

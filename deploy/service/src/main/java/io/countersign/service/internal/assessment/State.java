@@ -1,4 +1,4 @@
-package io.countersign.service.internal.node;
+package io.countersign.service.internal.assessment;
 
 import java.util.Locale;
 
