@@ -12,6 +12,11 @@ import java.util.List;
 public final class OpenShares {
   private OpenShares() {}
 
+  /** Returns true if too few of a lock's cards are in force to open it. */
+  public static boolean isLost(LocksView.Share share) {
+    return share.state().equals(LockState.LOCKED) && share.agents().size() < share.need();
+  }
+
   /** Returns true if a key is locked, and too few of its shares are open to sign. */
   public static boolean areTooFew(Ring ring, LocksView locks, String key) {
     List<String> states =
@@ -38,7 +43,7 @@ public final class OpenShares {
             .map(CustodyView.Wait::device)
             .toList();
     return locks.shares().stream()
-        .filter(share -> share.key().equals(key))
+        .filter(share -> share.key().equals(key) && !isLost(share))
         .filter(
             share ->
                 share.state().equals(LockState.LOCKED)

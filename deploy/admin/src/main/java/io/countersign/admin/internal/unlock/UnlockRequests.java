@@ -60,6 +60,7 @@ public final class UnlockRequests {
             share ->
                 share.key().equals(key)
                     && share.state().equals(LockState.LOCKED)
+                    && !OpenShares.isLost(share)
                     && !share.problem().isEmpty());
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.admin.internal.unlock.UnlockRequests;
 import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.internal.status.OpenShares;
 import io.countersign.deploy.review.internal.LockLoss;
 import io.countersign.deploy.review.internal.Loss;
 import io.countersign.deploy.review.internal.Losses;
@@ -141,9 +142,21 @@ class LockChangesTest {
         .isTrue();
   }
 
+  @Test
+  void noRequestNamesALostLock() {
+    LocksView.Share lost =
+        new LocksView.Share("main", "device-2", LockState.LOCKED, 2, List.of("ada"), "lost");
+
+    assertThat(UnlockRequests.isStale(new LocksView(List.of(lost)), "main")).isFalse();
+    assertThat(
+            OpenShares.toUnlock(
+                new LocksView(List.of(lost, share("main", true))), List.of(), "main"))
+        .containsExactly("device-1");
+  }
+
   private static LocksView.Share share(String key, boolean stale) {
     return new LocksView.Share(
-        key, "device-1", LockState.LOCKED, 2, List.of(), stale ? "earlier cards" : "");
+        key, "device-1", LockState.LOCKED, 2, List.of("ada", "bo"), stale ? "earlier cards" : "");
   }
 
   private static LocksView locks(String... cards) {
