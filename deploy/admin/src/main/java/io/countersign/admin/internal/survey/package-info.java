@@ -1,4 +1,4 @@
-/** Collects the facts about authorities and OIDC issuers that a requester can reach. */
+/** Collects the facts for an assessment that a requester can reach. */
 @NullMarked
 package io.countersign.admin.internal.survey;
 

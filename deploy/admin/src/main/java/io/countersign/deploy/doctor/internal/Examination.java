@@ -1,5 +1,6 @@
 package io.countersign.deploy.doctor.internal;
 
+import io.countersign.admin.internal.ring.LocalFindings;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;

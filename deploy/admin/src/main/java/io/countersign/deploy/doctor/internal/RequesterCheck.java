@@ -1,5 +1,6 @@
 package io.countersign.deploy.doctor.internal;
 
+import io.countersign.admin.internal.survey.RingFacts;
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.deploy.client.ApiClient;

@@ -1,4 +1,4 @@
-package io.countersign.deploy.doctor.internal;
+package io.countersign.admin.internal.ring;
 
 import io.countersign.admin.internal.backup.StandbyReport;
 import io.countersign.admin.internal.service.ServiceHealth;

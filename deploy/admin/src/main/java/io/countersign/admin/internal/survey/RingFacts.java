@@ -1,7 +1,5 @@
-package io.countersign.deploy.doctor.internal;
+package io.countersign.admin.internal.survey;
 
-import io.countersign.admin.internal.survey.AuthoritySurvey;
-import io.countersign.admin.internal.survey.IssuerSurvey;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Facts;
@@ -54,7 +52,7 @@ public final class RingFacts {
   }
 
   /** Returns what is known while no coordinator answers. */
-  static Facts ofRecord(Ring ring, Clock clock) {
+  public static Facts ofRecord(Ring ring, Clock clock) {
     return new Facts(ring.snapshot(), clock.instant(), Optional.empty(), List.of());
   }
 
