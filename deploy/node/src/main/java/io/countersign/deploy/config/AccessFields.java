@@ -86,16 +86,23 @@ final class AccessFields {
    * Reads people, machines, classes and the administrator.
    *
    * @param hosted the approvers whose cards are on approvers' nodes
+   * @param firstAdministers whether the first person is the administrator by default
    * @return one entry for each person and each device that they serve
    */
-  List<Plan.Agent> approvers(Fields file, List<String> devices, List<Plan.Agent> hosted) {
+  List<Plan.Agent> approvers(
+      Fields file, List<String> devices, List<Plan.Agent> hosted, boolean firstAdministers) {
     optional(file, "classes").forEach(this::localClass);
     optional(file, "machines").forEach(one -> machine(one, hosted));
     List<Plan.Agent> entries = new ArrayList<>();
     optional(file, "people").forEach(one -> entries.addAll(person(one, devices)));
-    if (file.has("administrator")) {
-      Fields fields = file.object("administrator");
-      administrator = enrolment("administrator", fields);
+    boolean hasDefault = firstAdministers && !people.isEmpty();
+    if (file.has("administrator") || hasDefault) {
+      Fields fields =
+          file.has("administrator") ? file.object("administrator") : file.another(Map.of());
+      administrator =
+          hasDefault && !fields.has("enrolment")
+              ? people.get(0).enrolment()
+              : enrolment("administrator", fields);
       temporary =
           fields.duration("valid-for", TEMPORARY, Duration.ofHours(1), Duration.ofHours(72));
       fields.close();

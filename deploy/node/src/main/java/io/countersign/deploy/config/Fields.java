@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -40,6 +41,24 @@ final class Fields implements Section {
   @Override
   public boolean has(String key) {
     return config.hasPath(key);
+  }
+
+  /** Returns a reader to use in place of this one, with values for the keys that are absent. */
+  Fields withDefaults(Map<String, ?> defaults) {
+    Fields fields =
+        new Fields(config.withFallback(ConfigFactory.parseMap(defaults)), prefix, base, problems);
+    fields.asked.addAll(asked);
+    return fields;
+  }
+
+  /** Returns the reader of an object that the file implies. */
+  Fields another(Map<String, ?> values) {
+    return new Fields(ConfigFactory.parseMap(values), prefix, base, problems);
+  }
+
+  /** Returns a value of any type, without checking it or counting it as read. */
+  Optional<Object> peek(String key) {
+    return has(key) ? Optional.of(config.getAnyRef(key)) : Optional.empty();
   }
 
   /** Returns true if the key holds a list with an object in it. */

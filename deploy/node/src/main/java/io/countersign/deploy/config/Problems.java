@@ -43,6 +43,10 @@ public final class Problems {
     found.add(problem);
   }
 
+  int count() {
+    return found.size();
+  }
+
   public boolean isEmpty() {
     return found.isEmpty();
   }

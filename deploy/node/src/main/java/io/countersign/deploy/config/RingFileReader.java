@@ -3,6 +3,7 @@ package io.countersign.deploy.config;
 import com.typesafe.config.Config;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
@@ -32,6 +33,8 @@ public final class RingFileReader {
 
   /** The version from which a device has a separate message server unless it says otherwise. */
   private static final int SPLIT_BY_DEFAULT = 3;
+
+  private static final int WITH_SITES = 3;
 
   private static final Duration VALIDITY = Duration.ofDays(825);
   private static final Duration LONGEST = Duration.ofDays(20 * 366);
@@ -71,15 +74,20 @@ public final class RingFileReader {
       problems.add(
           "version " + version + " is not supported: this program reads 1 to " + LATEST_VERSION);
     }
+    boolean hasSites = fields.has("sites");
+    if (hasSites) {
+      fields = sites(fields, version);
+    }
     String ring = fields.text("ring");
     String lead = fields.text("lead");
     Duration validity = fields.duration("valid-for", VALIDITY, Duration.ofHours(1), LONGEST);
     boolean hasPolicy = version > 1;
     devices(fields, version);
     parties(fields, hasPolicy);
-    List<Fields> keyList = fields.objects("keys");
+    List<Fields> keyList =
+        hasSites ? SiteFields.keys(fields, devices.size()) : fields.objects("keys");
     if (hasPolicy) {
-      agents.addAll(policy.approvers(fields, devices, List.copyOf(agents)));
+      agents.addAll(policy.approvers(fields, devices, List.copyOf(agents), hasSites));
       keyList.forEach(policy::key);
     } else {
       AccessFields.refuseIn(fields, keyList, problems);
@@ -121,6 +129,24 @@ public final class RingFileReader {
     plan.obstacles().forEach(problems::add);
     problems.throwIfAny(heading);
     return plan;
+  }
+
+  /** Adds the sites' nodes, and returns the file with the defaults that sites bring. */
+  private Fields sites(Fields file, int version) {
+    if (version < WITH_SITES) {
+      problems.add("sites needs 'version = " + WITH_SITES + "' at the top of the file");
+    }
+    if (!file.has("people") && !file.has("agents")) {
+      problems.add(
+          "people is missing: list those who approve, as people = [ { name = NAME, enrolment ="
+              + " NAME.enrol }, ... ]");
+    }
+    List<Site> sites = SiteFields.read(file, problems);
+    for (Site site : sites) {
+      seats.addAll(site.seats());
+      devices.add(site.name());
+    }
+    return SiteFields.withDefaults(file, sites);
   }
 
   /** Reads an approved manufacturer of devices or cards, with its certificate. */
@@ -209,9 +235,9 @@ public final class RingFileReader {
       return PlanGuard.NONE;
     }
     Fields heartbeat = fields.object("heartbeat");
-    List<Fields> sources = heartbeat.objects("sources");
-    sources.forEach(source -> seat(source, Role.HEARTBEAT, ""));
-    int need = heartbeat.has("need") ? heartbeat.number("need") : majority(sources.size());
+    heartbeat.objects("sources").forEach(source -> seat(source, Role.HEARTBEAT, ""));
+    int sources = (int) seats.stream().filter(seat -> seat.kind() == Role.HEARTBEAT).count();
+    int need = heartbeat.has("need") ? heartbeat.number("need") : majority(sources);
     Duration period = heartbeat.duration("period", PERIOD, Duration.ofMillis(100), DISARM);
     Duration disarm = heartbeat.duration("disarm-after", DISARM, PERIOD, Duration.ofDays(1));
     Duration erase =
