@@ -23,6 +23,7 @@ final class ClientMain {
           "console",
           "ring create",
           "ring supervise",
+          "ring init",
           "ring ceremony",
           "ring join",
           "serve console");

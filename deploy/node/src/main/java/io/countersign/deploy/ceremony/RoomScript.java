@@ -1,5 +1,9 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.deploy.ceremony.internal.FirewallRules;
+import io.countersign.deploy.ceremony.internal.JoinLines;
+import io.countersign.deploy.ceremony.internal.SiteRisks;
+import io.countersign.deploy.config.internal.Sites;
 import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
@@ -33,11 +37,13 @@ public final class RoomScript {
   private final Plan plan;
   private final PlanAccess access;
   private final List<String> lines = new ArrayList<>();
+  private final boolean hasSites;
   private int step;
 
   private RoomScript(Plan plan) {
     this.plan = plan;
     this.access = PlanAccess.of(plan);
+    this.hasSites = !Sites.names(plan).isEmpty();
   }
 
   /**
@@ -48,7 +54,17 @@ public final class RoomScript {
   public static List<String> of(Plan plan, boolean written) {
     RoomScript script = new RoomScript(plan);
     script.header();
+    script.sites();
     script.steps(written);
+    return script.lines;
+  }
+
+  /** Returns what everybody reviews when the table itself has made the plan. */
+  public static List<String> review(Plan plan) {
+    RoomScript script = new RoomScript(plan);
+    script.header();
+    script.sites();
+    script.enrolments();
     return script.lines;
   }
 
@@ -61,20 +77,7 @@ public final class RoomScript {
 
   /** Returns the command of each party, which fetches the plan from the table at this address. */
   public static List<String> joinCommands(Plan plan, String table) {
-    return joinCommands(plan, plan.id(), table);
-  }
-
-  private static List<String> joinCommands(Plan plan, String hash, String table) {
-    return plan.seats().stream()
-        .map(
-            seat ->
-                "countersign ring join --plan "
-                    + hash
-                    + " --seat "
-                    + seat.name()
-                    + " --table "
-                    + table)
-        .toList();
+    return JoinLines.of(plan, plan.id(), table, List.of());
   }
 
   /** Returns the weaknesses that a plan of version 1 may have, and one of version 2 may not. */
@@ -151,6 +154,15 @@ public final class RoomScript {
     lines.add("");
   }
 
+  private void sites() {
+    if (hasSites) {
+      lines.addAll(new SiteRisks(plan).lines());
+      lines.add("");
+      lines.addAll(new FirewallRules(plan).lines());
+      lines.add("");
+    }
+  }
+
   private static String erasing(Duration after) {
     return after.equals(HeartbeatPolicy.NEVER)
         ? "and never erases"
@@ -210,15 +222,20 @@ public final class RoomScript {
               + "' or on paper,");
       more("and reads the plan's fingerprint aloud. Anyone who sees different words says stop:");
       words(Octets.ofHex(plan.id()));
-    } else {
+    } else if (!hasSites) {
       step("THE ORGANIZER runs: countersign ring ceremony plan FILE --output " + FILE);
       more("and gives everybody the script that it prints, which has the plan's HASH.");
     }
     enrolments();
     step("AT THE TABLE (the relay: any machine that all parties reach; it learns no secret):");
-    more("countersign ring ceremony table " + FILE + " --listen 0.0.0.0:7400" + card());
+    List<Plan.Seat> atTable = hasSites ? plan.seats(Role.REQUESTER).subList(0, 1) : List.of();
+    more(
+        "countersign ring ceremony table "
+            + (hasSites && !written ? "FILE" : FILE)
+            + (hasSites ? " --seat " + atTable.get(0).name() : " --listen 0.0.0.0:7400")
+            + card());
     step("AT EACH PARTY, on its own machine, its operator runs:");
-    joinCommands(plan, written ? plan.id() : "HASH", "TABLE:7400").forEach(this::more);
+    JoinLines.of(plan, written ? plan.id() : "HASH", "TABLE:7400", atTable).forEach(this::more);
     step("EVERYBODY sees the roster: parties, their keys, the hash of the software, 16 words.");
     more(
         lead()
@@ -251,13 +268,20 @@ public final class RoomScript {
       step(
           "EACH PERSON takes " + plan.ring() + ".connection and their certificate from the table.");
     }
-    step("EACH PARTY starts its node with the command that join has printed.");
+    if (Sites.elsewhere(plan).stream().anyMatch(seat -> seat.kind() != Role.REQUESTER)) {
+      step(
+          (hasSites ? "EACH PARTY OUTSIDE THE SITES" : "EACH PARTY")
+              + " starts its node with the command that join has printed.");
+    }
     lines.add("");
     lines.add(
         "To cancel before step "
             + installed
             + ", run at the table: countersign ring ceremony abort");
-    lines.add("All on one machine instead: countersign ring ceremony run FILE --home DIR" + card());
+    if (!hasSites) {
+      lines.add(
+          "All on one machine instead: countersign ring ceremony run FILE --home DIR" + card());
+    }
   }
 
   /** Adds the step in which the holders of cards confirm their enrolments. */

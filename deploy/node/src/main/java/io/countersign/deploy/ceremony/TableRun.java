@@ -1,6 +1,7 @@
 package io.countersign.deploy.ceremony;
 
 import io.countersign.agent.CardException;
+import io.countersign.deploy.config.internal.Sites;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.protocol.ceremony.Board;
@@ -39,6 +40,9 @@ public final class TableRun implements AutoCloseable {
 
   /** Time allowed for connected participants to receive the last messages. */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Time for waiting participants to find a relay that has come back. */
+  private static final Duration RECONNECT = Duration.ofSeconds(2);
 
   private final CeremonyFolder folder;
   private final ProcessLock lock;
@@ -99,15 +103,7 @@ public final class TableRun implements AutoCloseable {
       Clock clock)
       throws IOException {
     folder.begin(empty.plan());
-    ProcessLock lock =
-        ProcessLock.tryAcquire(folder.lock())
-            .orElseThrow(
-                () ->
-                    new FileAlreadyExistsException(
-                        folder.path().toString(),
-                        null,
-                        "another process runs this ceremony: wait for it, or run countersign"
-                            + " ring ceremony abort"));
+    ProcessLock lock = lock(folder);
     try {
       return new TableRun(
           folder, lock, new CeremonyRelay(empty, card, folder, listen, shown, say, clock));
@@ -115,6 +111,17 @@ public final class TableRun implements AutoCloseable {
       lock.close();
       throw e;
     }
+  }
+
+  private static ProcessLock lock(CeremonyFolder folder) throws IOException {
+    return ProcessLock.tryAcquire(folder.lock())
+        .orElseThrow(
+            () ->
+                new FileAlreadyExistsException(
+                    folder.path().toString(),
+                    null,
+                    "another process runs this ceremony: wait for it, or run countersign"
+                        + " ring ceremony abort"));
   }
 
   /** Returns the port on which the relay listens. */
@@ -185,14 +192,11 @@ public final class TableRun implements AutoCloseable {
       Files.delete(folder.abort());
       return folder.leaveInstalled(plan.get());
     }
-    if (!PlanAccess.of(plan.get()).administrator().isEmpty() && messages(folder).isEmpty()) {
-      folder.end(); // The card never opened the ceremony, so no party has sent anything.
+    if (isUnopened(folder, plan.get())) {
+      folder.end();
       return true;
     }
-    // The parties of a new ring are installed only after its first record is signed.
-    boolean isThere = !plan.get().addsKeys() && Files.exists(folder.ring().path());
-    Optional<Outcome> outcome = isThere ? Optional.empty() : outcome(folder, plan.get());
-    if (isThere || outcome.filter(Outcome::isHeld).isPresent()) {
+    if (isConcluded(folder, plan.get())) {
       Files.delete(folder.abort());
       throw new CeremonyException(
           "ceremony:concluded",
@@ -200,8 +204,8 @@ public final class TableRun implements AutoCloseable {
           "its devices have their shares, so it can no longer be aborted: finish it"
               + " with the command that started it, or with countersign ring ceremony resume");
     }
-    if (!folder.hasSeats()) {
-      if (outcome.isEmpty()) {
+    if (!folder.hasSeats() || awaitsSites(folder, plan.get())) {
+      if (outcome(folder, plan.get()).isEmpty()) {
         return false;
       }
       say.accept(
@@ -216,6 +220,78 @@ public final class TableRun implements AutoCloseable {
       }
     }
     return true;
+  }
+
+  /**
+   * Ends an unfinished ceremony to make way for another. Its relay runs once more, so that the
+   * parties that still wait for it hear the abort and destroy what they generated.
+   *
+   * @throws FileAlreadyExistsException if another process runs the relay
+   * @throws CeremonyException {@code ceremony:concluded} if it is too late to abort
+   */
+  public static void withdraw(
+      Path home,
+      CeremonyFolder folder,
+      InetSocketAddress listen,
+      String reason,
+      Consumer<String> say,
+      Clock clock)
+      throws IOException, InterruptedException {
+    Plan plan = folder.known().orElseThrow();
+    lock(folder).close();
+    if (Files.notExists(folder.transcript()) ? !folder.hasSeats() : isUnopened(folder, plan)) {
+      folder.end();
+      return;
+    }
+    if (Files.notExists(folder.transcript())) {
+      throw new FileAlreadyExistsException(
+          folder.path().toString(),
+          null,
+          "this home takes part in another table's ceremony of that ring: use another --home");
+    }
+    if (isConcluded(folder, plan)) {
+      throw new CeremonyException(
+          "ceremony:concluded",
+          "",
+          "%s, but the devices of its earlier ceremony have their shares: finish that one, with %s in place of the file"
+              .formatted(reason, folder.plan()));
+    }
+    try (TableRun run = begin(plan, folder, listen, roster -> {}, say, clock)) {
+      run.table.abort(reason);
+      if (run.await(new CompletableFuture<>()).isPresent()) {
+        Thread.sleep(RECONNECT.toMillis());
+        run.farewell();
+        Records.keep(home, folder, Board::of);
+        folder.destroy(plan);
+      }
+    }
+  }
+
+  /** Returns true if the ceremony has failed, or someone has asked to abort it. */
+  public static boolean isStopped(CeremonyFolder folder) throws IOException {
+    return Files.exists(folder.abort())
+        || (Files.exists(folder.transcript())
+            && TranscriptFile.read(folder.transcript(), /* whole= */ false)
+                .check()
+                .fault()
+                .isPresent());
+  }
+
+  /** Returns true if the card never opened the ceremony, so that no party has sent anything. */
+  private static boolean isUnopened(CeremonyFolder folder, Plan plan) throws IOException {
+    return !PlanAccess.of(plan).administrator().isEmpty() && messages(folder).isEmpty();
+  }
+
+  /** Returns true if the plan has sites, and none of them takes part from this directory. */
+  private static boolean awaitsSites(CeremonyFolder folder, Plan plan) {
+    List<String> sites = Sites.names(plan);
+    return !sites.isEmpty() && sites.stream().map(folder::seat).allMatch(Files::notExists);
+  }
+
+  private static boolean isConcluded(CeremonyFolder folder, Plan plan) throws IOException {
+    // The parties of a new ring are installed only after its first record is signed.
+    return (!plan.addsKeys() && Files.exists(folder.ring().path()))
+        || outcome(folder, plan).filter(Outcome::isHeld).isPresent();
   }
 
   private static Optional<Outcome> outcome(CeremonyFolder folder, Plan plan) throws IOException {

@@ -12,13 +12,16 @@ import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The parties of one ring that are installed in a home directory.
@@ -35,15 +38,39 @@ public record RingHome(Path home, String ring, Listener listener) {
   public RingFolder existing() {
     RingFolder folder = folder();
     if (!folder.exists() && !folder.hasRequester() && folder.nodeNames().isEmpty()) {
+      List<String> others = rings(home).stream().filter(name -> !name.equals(ring)).toList();
       throw new AdminException(
           Reason.LOCAL,
           "there is no ring "
               + ring()
               + " in "
               + home()
-              + ": create and start it with countersign up");
+              + ": create and start it with countersign up"
+              + (others.isEmpty() ? "" : ", or name one of " + others + " with --ring"));
     }
     return folder;
+  }
+
+  /** Returns the home's only ring, if it has a requester here and runs on other machines. */
+  public static Optional<String> onlyRemote(Path home) {
+    List<String> rings = rings(home);
+    return rings.stream()
+        .filter(name -> rings.size() == 1)
+        .filter(name -> RingFolder.of(home, name).hasRequester())
+        .filter(name -> RingFolder.of(home, name).nodeNames().isEmpty())
+        .findFirst();
+  }
+
+  private static List<String> rings(Path home) {
+    try (Stream<Path> entries = Files.list(home.resolve("rings"))) {
+      return entries
+          .map(one -> one.getFileName().toString())
+          .filter(Name::isValid)
+          .sorted()
+          .toList();
+    } catch (IOException none) {
+      return List.of();
+    }
   }
 
   /** Returns a node's directory, and fails if the ring has no such node here. */

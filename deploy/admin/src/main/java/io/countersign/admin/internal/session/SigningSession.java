@@ -4,12 +4,16 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.policy.SigningRule;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The part of a session that signing files needs, which a CI job has too. */
 public interface SigningSession extends AutoCloseable {
+  String MAIN_KEY = "main";
+
   Ring ring();
 
   RingAccess access();
@@ -45,6 +49,16 @@ public interface SigningSession extends AutoCloseable {
                         + name
                         + "'; it has "
                         + ring().keys().stream().map(Ring.KeySet::name).toList()));
+  }
+
+  /** Returns the key to sign with if none is named: main, or else the only document key. */
+  default String defaultKey() {
+    List<String> documents =
+        ring().keys().stream()
+            .filter(key -> key.record().purposes().contains(Purposes.DOCUMENT))
+            .map(Ring.KeySet::name)
+            .toList();
+    return ring().key(MAIN_KEY).isEmpty() && documents.size() == 1 ? documents.get(0) : MAIN_KEY;
   }
 
   /** As {@link #key}, for a key that is to sign. */

@@ -144,9 +144,4 @@ public record Site(String name, List<String> hosts, Optional<Integer> port, bool
     }
     return List.copyOf(seats);
   }
-
-  /** Returns this site with a coordinator. */
-  public Site withCoordinator() {
-    return new Site(name, hosts, port, true);
-  }
 }

@@ -1,41 +1,27 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
-import io.countersign.admin.internal.ceremony.AdministratorCard;
 import io.countersign.admin.internal.ceremony.Ceremonies;
-import io.countersign.admin.internal.change.CeremonyFailure;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.DealingProcess;
 import io.countersign.deploy.ceremony.PlanFile;
-import io.countersign.deploy.ceremony.Records;
 import io.countersign.deploy.ceremony.RoomScript;
 import io.countersign.deploy.ceremony.TableRun;
 import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.options.CardOptions;
-import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.cli.internal.terminal.StdinWatcher;
-import io.countersign.deploy.config.Endpoint;
-import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.TranscriptCheck;
 import io.countersign.protocol.engine.internal.SecretProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -56,6 +42,7 @@ import picocli.CommandLine.Parameters;
       CeremonyRehearseCommand.class,
       CeremonyResumeCommand.class,
       CeremonyRunCommand.class,
+      CeremonyTableCommand.class,
       CeremonyVerifyCommand.class
     })
 public final class CeremonyCommands {
@@ -79,74 +66,6 @@ public final class CeremonyCommands {
       RoomScript.of(plan, PlanFile.isOfOneCeremony(file)).forEach(Console::print);
     }
     return ExitCode.DONE.code();
-  }
-
-  @Command(
-      name = "table",
-      description = {
-        "Run the relay (the table) of a ceremony between machines.",
-        "The relay forwards messages and keeps the transcript. It learns no secret and"
-            + " cannot alter a message, but it can abort the ceremony. If the plan names a"
-            + " temporary administrator, give their --card.",
-        "Example: countersign ring ceremony table ring.plan --listen 0.0.0.0:7400"
-      },
-      mixinStandardHelpOptions = true)
-  int table(
-      @Mixin HomeOptions place,
-      @Parameters(paramLabel = "PLAN", description = "The plan that all participants share.")
-          Path file,
-      @Option(
-              names = "--listen",
-              required = true,
-              paramLabel = "HOST:PORT",
-              description = "Address on which the relay accepts participants.")
-          String listen,
-      @Mixin CardOptions card,
-      @Option(names = "--non-interactive", description = "Never prompt for the card's PIN.")
-          boolean nonInteractive)
-      throws IOException, InterruptedException {
-    Clock clock = Clock.systemUTC();
-    Plan plan = PlanFile.readShared(file);
-    CeremonyFolder folder = CeremonyFolder.of(place.home(), plan.ring());
-    Endpoint at = Endpoint.parse(listen);
-    Optional<Fault> fault;
-    try (AdministratorCard administrator =
-            AdministratorCard.unlock(
-                plan, folder, new NamedCard(card, nonInteractive), clock.instant());
-        TableRun run =
-            TableRun.begin(
-                plan,
-                administrator.signer(),
-                folder,
-                new InetSocketAddress(at.host(), at.port()),
-                roster -> Console.say("the roster is " + String.join(" ", roster.words())),
-                Console::say,
-                clock)) {
-      Console.say("Each participant runs, on its own machine:");
-      RoomScript.joinCommands(plan, Shell.quote(reachable(at, run.port())))
-          .forEach(line -> Console.say("  " + line));
-      fault = run.await(new CompletableFuture<>());
-      run.farewell();
-      run.leave(place.home());
-    }
-    Console.say("transcript and certificates: " + Records.folder(place.home(), plan));
-    CeremonyFailure.requireNone(fault);
-    CeremonyResult.advice(place.home(), plan).forEach(Console::say);
-    return ExitCode.DONE.code();
-  }
-
-  /**
-   * Returns the table's address for parties: this machine's name if it listens on all addresses.
-   */
-  private static String reachable(Endpoint listen, int port) {
-    if (!Set.of("0.0.0.0", "::", "[::]").contains(listen.host())) {
-      return new Endpoint(listen.host(), port).toString();
-    }
-    try {
-      return InetAddress.getLocalHost().getCanonicalHostName() + ":" + port;
-    } catch (UnknownHostException nameless) {
-      return "TABLE:" + port;
-    }
   }
 
   @Command(

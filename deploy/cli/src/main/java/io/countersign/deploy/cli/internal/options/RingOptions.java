@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.Name;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Options that select a ring on this machine and the output format. */
@@ -27,9 +28,9 @@ public final class RingOptions {
   @Option(
       names = "--ring",
       paramLabel = "NAME",
-      defaultValue = "${env:COUNTERSIGN_RING:-" + DEFAULT_RING + "}",
+      defaultValue = "${env:COUNTERSIGN_RING}",
       description = "Name of the ring (default: $COUNTERSIGN_RING, or local).")
-  private String ring = DEFAULT_RING;
+  private @Nullable String ring;
 
   @Option(
       names = "--format",
@@ -62,28 +63,36 @@ public final class RingOptions {
   /** Takes these options without picocli. */
   public void take(PlainArguments arguments) {
     home = Path.of(arguments.value("--home").orElse(""));
-    ring =
-        arguments
-            .value("--ring")
-            .orElse(System.getenv().getOrDefault("COUNTERSIGN_RING", DEFAULT_RING));
+    ring = arguments.value("--ring").orElse(System.getenv("COUNTERSIGN_RING"));
     format = arguments.value("--format", "json"::equals).isPresent() ? Format.json : Format.text;
     nonInteractive = arguments.flag("--non-interactive");
   }
 
+  /**
+   * Chooses the {@linkplain RingHome#onlyRemote only ring} of a requester's machine, unless a ring
+   * was named. For commands that neither create nor change a ring.
+   */
+  public void defaultToOnlyRing() {
+    if (ring == null) {
+      ring = RingHome.onlyRemote(home()).orElse(DEFAULT_RING);
+    }
+  }
+
   public String ring() {
-    if (!Name.isValid(ring)) {
+    String name = ringWord();
+    if (!Name.isValid(name)) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "a ring's name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(ring) + "'");
+          "a ring's name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'");
     }
-    return ring;
+    return name;
   }
 
   /**
    * Returns the raw {@code --ring} value, which offline commands also accept as a hash or a file.
    */
   public String ringWord() {
-    return ring;
+    return ring == null ? DEFAULT_RING : ring;
   }
 
   public boolean isNonInteractive() {

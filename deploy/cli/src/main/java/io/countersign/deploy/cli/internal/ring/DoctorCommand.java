@@ -35,6 +35,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    options.defaultToOnlyRing();
     Examination found = Examination.of(options.folder(), Clock.systemUTC());
     Diagnosis whole = found.diagnosis();
     if (options.json()) {

@@ -32,6 +32,7 @@ public final class CancelCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    options.defaultToOnlyRing();
     String digits = RequestIds.digits(request);
     try (Session session = Session.open(options.existing())) {
       RequestView view = session.api().cancel(RequestIds.resolve(digits, session.api()));

@@ -86,6 +86,7 @@ public final class DownloadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    options.defaultToOnlyRing();
     Optional<DocumentSource> source = document.map(DocumentSource::new);
     Optional<Ring> state =
         stateFile.isPresent()

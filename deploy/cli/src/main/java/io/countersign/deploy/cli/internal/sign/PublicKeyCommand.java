@@ -76,6 +76,7 @@ final class PublicKeyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    options.defaultToOnlyRing();
     if (!List.of("pem", "der", "jwk", "ssh", "minisign", "openpgp").contains(form)) {
       throw new CommandFailure(
           ExitCode.LOCAL, "--as is pem, der, jwk, ssh, minisign or openpgp, got '" + form + "'");

@@ -101,8 +101,13 @@ public final class SignCommand implements PlainCommand {
       description = "Hash function (default: sha256, or that of --digest).")
   private String hash = "";
 
-  @Option(names = "--key", paramLabel = "NAME", description = "Name of the key (default: main).")
-  private String key = "main";
+  @Option(
+      names = "--key",
+      paramLabel = "NAME",
+      description = "Name of the key (default: main, or else the only document key).")
+  private Optional<String> namedKey = Optional.empty();
+
+  private String key = SigningSession.MAIN_KEY;
 
   @Option(
       names = "--force",
@@ -122,7 +127,7 @@ public final class SignCommand implements PlainCommand {
     options.take(arguments);
     evidence.take(arguments);
     request.take(arguments);
-    key = arguments.value("--key").orElse(key);
+    namedKey = arguments.value("--key");
     force = arguments.flag("--force");
     Optional<String> named = arguments.value("--output");
     output = (named.isPresent() ? named : arguments.value("-o")).orElse(output);
@@ -131,6 +136,7 @@ public final class SignCommand implements PlainCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    options.defaultToOnlyRing();
     SignatureAlgorithm algorithm =
         Algorithms.of(scheme, hash.isEmpty() ? digest.defaultHash() : hash);
     DocumentSource source = digest.source(files.isEmpty() ? "" : files.get(0));
@@ -165,12 +171,12 @@ public final class SignCommand implements PlainCommand {
     targets.forEach(target -> target.signature().apartFromJson(options.json()));
     try (SigningSession session =
         oidc.isGiven()
-            ? oidc.open(key, signing)
+            ? oidc.open(namedKey.orElse(key), signing)
             : Session.current(options.existing(), Console::say)) {
       if (session instanceof Session own) {
         ExpiryNotice.print(own, options.existing());
       }
-      Ring.KeySet keySet = session.signingKey(key);
+      Ring.KeySet keySet = chooseKey(session);
       algorithm = fitted(algorithm, keySet);
       if (sources.size() > 1) {
         List<FileJob> jobs = new ArrayList<>();
@@ -193,6 +199,11 @@ public final class SignCommand implements PlainCommand {
             session, formatJob(session, format.get(), source, input.path(), targets.get(0), true));
       }
     }
+  }
+
+  private Ring.KeySet chooseKey(SigningSession session) {
+    key = namedKey.orElseGet(oidc.isGiven() ? () -> key : session::defaultKey);
+    return session.signingKey(key);
   }
 
   /** Returns the algorithm for the key's type, and refuses options that only RSA has. */
@@ -271,7 +282,7 @@ public final class SignCommand implements PlainCommand {
     try (Session session = Session.open(options.existing(), Console::say)) {
       RecordSync.refresh(session);
       ExpiryNotice.print(session, options.existing());
-      Ring.KeySet keySet = session.signingKey(key);
+      Ring.KeySet keySet = chooseKey(session);
       algorithm = fitted(algorithm, keySet);
       Document document =
           byDigest.isPresent() ? byDigest.get() : source.read(List.of(algorithm.hashAlgorithm()));

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
  */
 public final class Confirmation {
   /** A terminal that can be asked a question. */
-  interface Terminal {
+  public interface Terminal {
     /** Returns the typed line, or null at the end of input. */
     @Nullable String ask(String question);
   }
@@ -69,8 +69,9 @@ public final class Confirmation {
     };
   }
 
+  /** Returns the terminal of this process, if it has one. */
   @SuppressWarnings("SystemConsoleNull") // isTerminal covers the newer Java releases.
-  private static Optional<Terminal> systemTerminal() {
+  public static Optional<Terminal> systemTerminal() {
     java.io.Console console = System.console();
     return console == null || !isTerminal(console)
         ? Optional.empty()

@@ -1,0 +1,175 @@
+package io.countersign.admin.internal.ceremony;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.deploy.ceremony.CeremonyFolder;
+import io.countersign.deploy.ceremony.TableRun;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.config.internal.Sites;
+import io.countersign.protocol.ceremony.Fault;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+
+/**
+ * The table of a ceremony between machines.
+ *
+ * @param own the requesters whose seats this process takes as well
+ */
+public record Table(Path home, LocalSeats own, Endpoint listen, Clock clock, Listener listener) {
+  /**
+   * @throws AdminException if a seat is a node's
+   */
+  public Table {
+    for (Plan.Seat seat : own.seats()) {
+      if (seat.kind() != Role.REQUESTER) {
+        throw new AdminException(
+            Reason.LOCAL,
+            "the table takes only requesters' seats, and %s is a node: run 'countersign ring join' on its host"
+                .formatted(seat.name()));
+      }
+    }
+  }
+
+  /**
+   * Returns the socket address for a {@code --listen}.
+   *
+   * @throws AdminException if its host is unknown
+   */
+  public static InetSocketAddress socket(Endpoint listen) {
+    InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
+    if (address.isUnresolved()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "cannot listen on " + listen + ": the host is unknown. Give an address of this machine");
+    }
+    return address;
+  }
+
+  /**
+   * Runs or resumes the ceremony, and archives its transcript.
+   *
+   * @param person confirms the roster for the table's own seats
+   * @param listening receives the address that the parties are to use
+   * @return the fault that stopped the ceremony, if any
+   */
+  public Optional<Fault> run(
+      AdministratorCard.Source card, Ceremonies.PersonSource person, Consumer<Endpoint> listening)
+      throws IOException, InterruptedException {
+    Plan plan = own.plan();
+    CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
+    InetSocketAddress socket = socket(listen);
+    boolean everywhere = socket.getAddress().isAnyLocalAddress();
+    Optional<Fault> fault;
+    try (AdministratorCard administrator =
+            AdministratorCard.unlock(plan, folder, card, clock.instant());
+        TableRun run =
+            TableRun.begin(
+                plan,
+                administrator.signer(),
+                folder,
+                socket,
+                roster -> listener.progress("the roster is " + String.join(" ", roster.words())),
+                listener::progress,
+                clock)) {
+      listening.accept(everywhere ? new Endpoint(ownAddress(), listen.port()) : listen);
+      fault =
+          own.seats().isEmpty()
+              ? run.await(new CompletableFuture<>())
+              : awaitSeated(
+                  run, everywhere ? new Endpoint("127.0.0.1", listen.port()) : listen, person);
+      run.farewell();
+      run.leave(home);
+      if (!own.seats().isEmpty()) {
+        folder.leave(own.seats());
+      }
+    }
+    return fault;
+  }
+
+  /** Waits for the table and for its own seats. A seat's local failure ends the wait. */
+  private Optional<Fault> awaitSeated(TableRun run, Endpoint table, Ceremonies.PersonSource person)
+      throws IOException, InterruptedException {
+    CompletableFuture<Optional<Fault>> broken = new CompletableFuture<>();
+    CompletableFuture<Optional<Fault>> left = new CompletableFuture<>();
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    try {
+      thread.execute(
+          new FutureTask<>(
+              () -> own.run(home, Optional.empty(), table.toString(), person, clock, listener)) {
+            @Override
+            protected void done() {
+              try {
+                left.complete(get());
+              } catch (ExecutionException e) {
+                broken.completeExceptionally(e.getCause());
+                left.complete(Optional.empty());
+              } catch (InterruptedException e) {
+                throw new IllegalStateException("interrupted while reading a completed task", e);
+              }
+            }
+          });
+      Optional<Fault> fault = run.await(broken);
+      Optional<Fault> ownFault = left.join();
+      return fault.or(() -> ownFault);
+    } finally {
+      thread.shutdownNow();
+    }
+  }
+
+  /**
+   * Returns the address from which this machine reaches the sites, since they may not know its
+   * name. Without sites, returns that name.
+   */
+  private String ownAddress() {
+    List<InetAddress> routes =
+        Sites.hosts(own.plan()).stream().flatMap(host -> routeTo(host).stream()).toList();
+    return routes.stream()
+        .min(Comparator.comparing(InetAddress::isLoopbackAddress))
+        .map(InetAddress::getHostAddress)
+        .map(text -> text.contains(":") ? "[" + text + "]" : text)
+        .orElseGet(Table::ownName);
+  }
+
+  /** Connecting a datagram socket chooses the route, and sends nothing. */
+  private Optional<InetAddress> routeTo(Sites.Host host) {
+    InetSocketAddress device = new InetSocketAddress(host.address(), listen.port());
+    if (device.isUnresolved()) {
+      listener.progress(
+          "warning: this machine cannot resolve %s, the host of %s: check the ring file"
+              .formatted(host.address(), host.name()));
+      return Optional.empty();
+    }
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.connect(device);
+      return Optional.of(socket.getLocalAddress()).filter(local -> !local.isAnyLocalAddress());
+    } catch (SocketException noRoute) {
+      return Optional.empty();
+    }
+  }
+
+  private static String ownName() {
+    try {
+      return InetAddress.getLocalHost().getCanonicalHostName();
+    } catch (UnknownHostException nameless) {
+      return "TABLE";
+    }
+  }
+}

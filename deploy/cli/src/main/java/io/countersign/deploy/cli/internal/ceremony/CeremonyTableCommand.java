@@ -1,0 +1,107 @@
+package io.countersign.deploy.cli.internal.ceremony;
+
+import io.countersign.admin.internal.ceremony.LocalSeats;
+import io.countersign.admin.internal.ceremony.Table;
+import io.countersign.admin.internal.ceremony.TablePlan;
+import io.countersign.admin.internal.change.CeremonyFailure;
+import io.countersign.deploy.ceremony.PlanFile;
+import io.countersign.deploy.ceremony.Records;
+import io.countersign.deploy.ceremony.RoomScript;
+import io.countersign.deploy.ceremony.internal.JoinLines;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.CardOptions;
+import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.protocol.ceremony.Fault;
+import io.countersign.protocol.ceremony.Plan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign ring ceremony table}: the organizer's part of a ceremony between machines. */
+@Command(
+    name = "table",
+    description = {
+      "Run the relay (the table) of a ceremony between machines.",
+      "The relay forwards messages and keeps the transcript. It learns no secret and"
+          + " cannot alter a message, but it can abort the ceremony. If the plan names a"
+          + " temporary administrator, give their --card.",
+      "Given a ring file, the command makes the plan and prints what everybody reviews and runs."
+          + " Repeating it resumes that ceremony. If the ceremony has stopped, its plan has"
+          + " expired or the file has changed, it starts a new one.",
+      "Example: countersign ring ceremony table ring.conf --card ada.card --seat operator"
+    },
+    mixinStandardHelpOptions = true)
+final class CeremonyTableCommand implements Callable<Integer> {
+  @Mixin private HomeOptions place = new HomeOptions();
+  @Mixin private CardOptions card = new CardOptions();
+  @Mixin private RosterOptions roster = new RosterOptions();
+
+  @Parameters(
+      paramLabel = "FILE",
+      description = "A ring file, or the plan that all participants share.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      description = "Address on which the relay accepts participants (default: 0.0.0.0:7400).")
+  private String listen = "0.0.0.0:7400";
+
+  @Option(
+      names = "--seat",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Also take part as this requester, whose keys then stay on this machine.")
+  private List<String> seats = List.of();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Clock clock = Clock.systemUTC();
+    Path home = place.home();
+    Endpoint at = Endpoint.parse(listen);
+    boolean isReviewed = PlanFile.isOfOneCeremony(file);
+    Plan plan = new TablePlan(home, Table.socket(at), clock, Console::say).of(file);
+    LocalSeats own = LocalSeats.named(plan, seats);
+    Optional<Fault> fault =
+        new Table(home, own, at, clock, Console::say)
+            .run(
+                new NamedCard(card, roster.isNonInteractive()),
+                roster::person,
+                address -> invite(own, address, isReviewed));
+    Console.say("transcript and certificates: " + Records.folder(home, plan));
+    if (fault.isPresent() && !isReviewed) {
+      Console.say("Remove the cause, and repeat this command: it starts a new ceremony.");
+    }
+    CeremonyFailure.requireNone(fault);
+    CeremonyResult.advice(home, plan).forEach(Console::say);
+    if (!seats.isEmpty()) {
+      String where =
+          Shell.line("--ring", plan.ring())
+              + (place.isHomeChosen() ? " " + Shell.line("--home", home.toString()) : "");
+      Console.say("Once every host reports that its nodes run: countersign status " + where);
+      Console.say("Then ask for a signature: countersign sign FILE " + where);
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private static void invite(LocalSeats own, Endpoint table, boolean isReviewed) {
+    Plan plan = own.plan();
+    if (!isReviewed) {
+      RoomScript.review(plan).forEach(Console::say);
+    }
+    Console.say("Each participant runs, on its own machine, which must reach TCP " + table + ":");
+    JoinLines.of(plan, plan.id(), Shell.quote(table.toString()), own.seats())
+        .forEach(line -> Console.say("  " + line));
+  }
+}

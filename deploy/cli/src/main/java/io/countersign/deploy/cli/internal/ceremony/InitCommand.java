@@ -1,0 +1,165 @@
+package io.countersign.deploy.cli.internal.ceremony;
+
+import io.countersign.admin.internal.ceremony.NewRingFile;
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.deploy.ceremony.internal.SiteRisks;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.evidence.internal.KeyType;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code countersign ring init}: writes the ring file of a ring at several sites. */
+@Command(
+    name = "init",
+    description = {
+      "Write the ring file for a ring at several sites.",
+      "A majority of the sites can sign, once two of the people have approved. At a terminal, the"
+          + " command asks for the name, the sites and the people, unless options give them.",
+      "Example: countersign ring init --ring team --site fra=fra.example.org --site"
+          + " ams=ams.example.org --site par=par.example.org --people ada.enrol,ben.enrol,cy.enrol"
+    },
+    mixinStandardHelpOptions = true)
+public final class InitCommand implements Callable<Integer> {
+  private final Optional<Confirmation.Terminal> terminal;
+
+  @Option(names = "--ring", paramLabel = "NAME", description = "Name of the ring.")
+  private String ring = "";
+
+  @Option(
+      names = "--site",
+      paramLabel = "NAME=HOST",
+      description =
+          "A site and its host; once for each site. HOST:PORT moves its five ports from 7100."
+              + " With HOST,HOST the device is alone on the second.")
+  private List<String> sites = new ArrayList<>();
+
+  @Option(
+      names = "--people",
+      split = ",",
+      paramLabel = "FILE",
+      description = "The approvers' enrolment requests. The first person opens the ceremony.")
+  private List<Path> people = new ArrayList<>();
+
+  @Option(
+      names = "--key",
+      paramLabel = "NAME",
+      description = "Name of the document key (default: main).")
+  private String key = "main";
+
+  @Option(
+      names = "--type",
+      paramLabel = "rsa|ed25519",
+      description = "Type of the document key (default: rsa).")
+  private String type = "rsa";
+
+  @Option(
+      names = "--bits",
+      paramLabel = "2048|3072|4096",
+      description = "Size of the RSA keys, which include the admin key (default: 3072).")
+  private int bits = 3072;
+
+  @Option(
+      names = "--coordinators",
+      paramLabel = "1|3",
+      description = "One, at the first site (the default), or three, which need PostgreSQL.")
+  private int coordinators = 1;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description = "Where to write the ring file (default: ring.conf).")
+  private String output = "";
+
+  @Option(names = "--force", description = "Replace an existing file that has different content.")
+  private boolean force;
+
+  @Option(
+      names = "--non-interactive",
+      description = "Never prompt. Fail if required input is missing.")
+  private boolean nonInteractive;
+
+  public InitCommand() {
+    this(Confirmation.systemTerminal());
+  }
+
+  InitCommand(Optional<Confirmation.Terminal> terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    KeyType keyType = KeyType.parse(type);
+    askForTheRest();
+    OutputFile target =
+        OutputFile.of(
+            output.isEmpty() ? OutputFile.derived("ring.conf") : output,
+            OutputFile.Existing.forced(force),
+            people);
+    Plan plan =
+        new NewRingFile(ring, sites, people, key, keyType, bits, coordinators)
+            .write(target, Clock.systemUTC());
+    new SiteRisks(plan).lines().forEach(Console::say);
+    if (people.size() == 2) {
+      Console.say("warning: both people must approve, so one lost card ends the ring: add a third");
+    }
+    String file = target.isFile() ? Shell.quote(target.toString()) : "FILE";
+    Console.say(
+        "Wrote " + target + ". For the firewall rules: countersign ring ceremony plan " + file);
+    Console.say(
+        "Next, with the card of %s: countersign ring ceremony table %s --card %1$s.card --seat operator"
+            .formatted(plan.agents().get(0).name(), file));
+    return ExitCode.DONE.code();
+  }
+
+  private void askForTheRest() {
+    if (nonInteractive || terminal.isEmpty()) {
+      if (ring.isEmpty() || sites.isEmpty() || people.isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            "nobody can be asked: give --ring NAME, --site NAME=HOST for each site, and --people"
+                + " with the enrolments that 'countersign card new' writes");
+      }
+      return;
+    }
+    if (ring.isEmpty()) {
+      ring = ask("Name of the ring: ");
+    }
+    if (sites.isEmpty()) {
+      sites = askEach("Site %d, as NAME=HOST");
+    }
+    if (people.isEmpty()) {
+      people = askEach("Enrolment file of person %d").stream().map(Path::of).toList();
+    }
+  }
+
+  private List<String> askEach(String question) {
+    List<String> answers = new ArrayList<>();
+    while (true) {
+      String answer = ask(question.formatted(answers.size() + 1) + " (or Enter if that is all): ");
+      if (answer.isEmpty()) {
+        return answers;
+      }
+      answers.add(answer);
+    }
+  }
+
+  private String ask(String question) {
+    String answer = terminal.orElseThrow().ask(question);
+    if (answer == null) {
+      throw new CommandFailure(ExitCode.LOCAL, "the input has ended; no ring file was written");
+    }
+    return answer.strip();
+  }
+}
