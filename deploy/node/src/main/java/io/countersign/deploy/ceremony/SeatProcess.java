@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.deploy.ceremony.internal.CeremonySoftware;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;

@@ -64,6 +64,16 @@ public record LocalSeats(Plan plan, List<Plan.Seat> seats) {
     }
   }
 
+  /** Refuses nodes whose systemd units something else has. */
+  public void requireFreeUnits(Path home) throws IOException {
+    Optional<SystemPlace> system = SystemPlace.forHome(home);
+    if (system.isPresent()) {
+      for (String node : nodes()) {
+        system.get().requireFree(plan.ring(), node);
+      }
+    }
+  }
+
   /**
    * Takes part until the ceremony ends, and returns the fault that stopped it, if any.
    *
@@ -79,12 +89,7 @@ public record LocalSeats(Plan plan, List<Plan.Seat> seats) {
       Listener listener)
       throws IOException, InterruptedException {
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
-    Optional<SystemPlace> system = SystemPlace.forHome(home);
-    if (system.isPresent()) {
-      for (String node : nodes()) {
-        system.get().requireFree(plan.ring(), node);
-      }
-    }
+    requireFreeUnits(home);
     folder.begin(plan);
     if (made.isPresent()) {
       new BroughtKeys(made.get()).give(folder, plan, seats);

@@ -50,6 +50,9 @@ public record NodeSettings(
   public static final NodeSettings NONE =
       new NodeSettings(List.of(), 1, Map.of(), "", "", null, "", ConsoleSettings.at(""));
 
+  public static final String DATABASE_OPTIONS =
+      "a database needs --database-url jdbc:postgresql://HOST:5432/NAME and --database-password-file";
+
   /** Returns true if a setting for a node of this role was given. */
   boolean isFor(Role role) {
     return switch (role) {
@@ -99,8 +102,7 @@ public record NodeSettings(
         });
     require(
         url.isEmpty() == (password == null) && (url.isEmpty() || url.startsWith(Database.SCHEME)),
-        "a database needs --database-url jdbc:postgresql://HOST:5432/NAME and"
-            + " --database-password-file");
+        DATABASE_OPTIONS);
   }
 
   /**

@@ -1,7 +1,9 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.ceremony.Ceremonies;
 import io.countersign.admin.internal.ceremony.LocalSeats;
 import io.countersign.admin.internal.change.CeremonyFailure;
+import io.countersign.admin.internal.site.SiteJoin;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.Person;
@@ -11,18 +13,19 @@ import io.countersign.deploy.ceremony.RoomScript;
 import io.countersign.deploy.ceremony.TypedAnswer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.member.DatabaseAccess;
 import io.countersign.deploy.cli.internal.member.DeviceJoin;
+import io.countersign.deploy.cli.internal.member.ServiceUser;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.deploy.local.internal.PipedProcess;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.engine.FastPrimitives;
+import io.countersign.protocol.engine.internal.NativeFolder;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,8 +34,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -53,14 +56,15 @@ import picocli.CommandLine.Parameters;
           + " confirmation, and runs until the ring is created. After an interruption, run the"
           + " same command to resume.",
       "Where the Debian package is installed, 'sudo countersign ring join' installs a node as the"
-          + " user countersign, where the systemd unit countersign@NAME looks for it.",
+          + " user countersign, where the systemd unit countersign@NAME looks for it. With --site, it also starts the units.",
       "A new device of a running ring runs it twice: with --device, which writes a join request"
           + " for 'device add' or 'device replace', and then with the welcome file"
           + " that the administrator returns. See docs/administer/devices.md.",
+      "Example: sudo countersign ring join --site fra --plan HASH --table 192.0.2.7:7400",
       "Example: countersign ring join --plan HASH --seat amber --table 192.0.2.7:7400",
       "Example: countersign ring join --device garnet --address host7.example.org:7100",
       "Example: countersign ring join garnet.welcome --fingerprint HEX",
-      "Exit codes: 0 the participant is installed; 1 usage or local error; 3 a person stopped"
+      "Exit codes: 0 the participant is installed; 1 usage or local error; 2 a check between hosts failed; 3 a person stopped"
           + " the ceremony; 6 a participant violated the protocol and is named, or the welcome file is damaged or"
           + " of another ring."
     },
@@ -69,9 +73,6 @@ public final class JoinCommand implements Callable<Integer> {
   /** How long to wait for the table's plan. */
   private static final Duration PLAN_TIMEOUT = Duration.ofMinutes(30);
 
-  /** The heap of the process that joins as the service user, in MiB. */
-  private static final int HEAP = 256;
-
   @SuppressWarnings("NullAway.Init") // Picocli injects it.
   @CommandLine.Spec
   private CommandLine.Model.CommandSpec spec;
@@ -79,6 +80,7 @@ public final class JoinCommand implements Callable<Integer> {
   @Mixin private HomeOptions place = new HomeOptions();
   @Mixin private RosterOptions roster = new RosterOptions();
   @Mixin private DeviceJoin device = new DeviceJoin();
+  @Mixin private DatabaseAccess database = new DatabaseAccess();
 
   @Parameters(
       arity = "0..1",
@@ -103,6 +105,14 @@ public final class JoinCommand implements Callable<Integer> {
   private List<String> names = List.of();
 
   @Option(
+      names = "--site",
+      paramLabel = "NAME",
+      description =
+          "In place of --seat: check this host and its links to the others, act as all its nodes,"
+              + " and start them. On the first of a site's two hosts, give SITE-server.")
+  private String site = "";
+
+  @Option(
       names = "--table",
       paramLabel = "HOST:PORT",
       description = "Address of the relay ('countersign ring ceremony table').")
@@ -125,56 +135,77 @@ public final class JoinCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (!ServiceUser.isNeededFor(place.home())) { // Root must load no library from there.
+      NativeFolder.choose(place.home());
+    }
     FastPrimitives.install();
     boolean ceremony = hash.isPresent() || !names.isEmpty() || !table.isEmpty();
     if (!ceremony && (device.isAsked() || (file.isPresent() && DeviceJoin.isWelcome(file.get())))) {
       return device.run(place, file, made);
     }
-    if (names.isEmpty() || table.isEmpty() || device.isAsked()) {
+    if (names.isEmpty() == site.isEmpty() || table.isEmpty() || device.isAsked()) {
       throw new CommandLine.ParameterException(
           spec.commandLine(),
-          "for a ceremony, give --seat and --table; or else, for a new device of a running ring,"
+          "for a ceremony, give --seat and --table, or --site and --table; or else, for a new device of a running ring,"
               + " --device and --address, or its welcome file");
     }
     if (file.isPresent() == hash.isPresent()) {
       throw new CommandFailure(
           ExitCode.LOCAL, "name the plan once: either its file, or its hash with --plan");
     }
-    String caller = System.getProperty("user.name");
-    SystemPlace system = SystemPlace.PACKAGED;
-    boolean packaged = !place.isHomeChosen() && system.isOpenTo(caller);
-    Plan plan =
-        file.isPresent()
-            ? PlanFile.readShared(file.get())
-            : PlanFetch.of(
-                hash.orElseThrow(),
-                packaged ? system.home() : place.home(),
-                Endpoint.parse(table),
-                PLAN_TIMEOUT,
-                Console::say);
+    if (database.isGiven() && site.isEmpty()) {
+      throw new CommandFailure(ExitCode.LOCAL, "the --database options go with --site, not --seat");
+    }
+    Path service = ServiceUser.home(place);
+    Plan plan = plan(service);
+    if (!site.isEmpty()) {
+      return join(new SiteJoin(plan, SiteJoin.host(plan, site), service));
+    }
     LocalSeats seats = LocalSeats.named(plan, names);
-    Path home = packaged && seats.belongsToService(place.home()) ? system.home() : place.home();
-    if (SystemPlace.forHome(home).isPresent()) {
-      Optional<List<String>> asService =
-          system.asUser(caller, System.getenv(), JavaCommand.brief(HEAP, arguments(home)));
-      if (asService.isPresent()) {
-        InputStream answers =
-            untilInputEnds || roster.mayAsk() ? System.in : InputStream.nullInputStream();
-        return PipedProcess.run(asService.get(), answers, Console::print, Console::say);
-      }
+    Path home = seats.belongsToService(place.home()) ? service : place.home();
+    if (ServiceUser.isNeededFor(home)) {
+      return repeatAsService();
     }
     join(plan, seats, home);
     return ExitCode.DONE.code();
   }
 
-  /** Returns this command's arguments, with the home directory among them. */
-  private List<String> arguments(Path home) {
-    CommandLine.ParseResult parsed = spec.commandLine().getParseResult();
-    List<String> arguments = new ArrayList<>(parsed.originalArgs());
-    if (!parsed.hasMatchedOption("--home")) {
-      arguments.add(arguments.indexOf("join") + 1, "--home=" + home);
+  private Plan plan(Path home) throws IOException, InterruptedException {
+    if (file.isPresent()) {
+      return PlanFile.readShared(file.get());
     }
-    return arguments;
+    Optional<Plan> finished =
+        site.isEmpty() ? Optional.empty() : SiteJoin.finished(hash.orElseThrow(), home);
+    return finished.isPresent()
+        ? finished.get()
+        : PlanFetch.of(hash.orElseThrow(), home, Endpoint.parse(table), PLAN_TIMEOUT, Console::say);
+  }
+
+  private ServiceUser serviceUser() {
+    return new ServiceUser(spec, List.of("ring", "join"));
+  }
+
+  private int repeatAsService() throws IOException, InterruptedException {
+    InputStream answers =
+        untilInputEnds || roster.mayAsk() ? System.in : InputStream.nullInputStream();
+    return serviceUser().repeat(Map.of(), answers, Console::print);
+  }
+
+  private int join(SiteJoin host) throws IOException, InterruptedException {
+    if (ServiceUser.isNeededFor(host.home())) {
+      int exit = repeatAsService();
+      if (exit != ExitCode.DONE.code()) {
+        return exit;
+      }
+    } else {
+      host.run(database.settings(), made, table, person(), Clock.systemUTC(), Console::say);
+    }
+    ServiceUser.start(host.home(), host.plan().ring(), host.nodes());
+    return ExitCode.DONE.code();
+  }
+
+  private Ceremonies.PersonSource person() {
+    return untilInputEnds ? JoinCommand::program : roster::person;
   }
 
   private void join(Plan plan, LocalSeats seats, Path home)
@@ -189,14 +220,7 @@ public final class JoinCommand implements Callable<Integer> {
       RoomScript.summary(plan).forEach(Console::say);
     }
     Optional<SystemPlace> system = SystemPlace.forHome(home);
-    Optional<Fault> fault =
-        seats.run(
-            home,
-            made,
-            table,
-            untilInputEnds ? JoinCommand::program : roster::person,
-            clock,
-            Console::say);
+    Optional<Fault> fault = seats.run(home, made, table, person(), clock, Console::say);
     if (untilInputEnds) {
       return; // The parent process knows the outcome and cleans up.
     }

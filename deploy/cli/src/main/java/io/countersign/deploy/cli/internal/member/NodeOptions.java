@@ -1,11 +1,9 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.host.NodeSettings;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -30,23 +28,7 @@ final class NodeOptions {
       description = "For a heartbeat source: where a device's guard listens. May be repeated.")
   private Map<String, String> targets = new LinkedHashMap<>();
 
-  @Option(
-      names = "--database-url",
-      paramLabel = "URL",
-      description = "For a coordinator or service: JDBC URL of the shared PostgreSQL database.")
-  private String url = "";
-
-  @Option(
-      names = "--database-user",
-      paramLabel = "NAME",
-      description = "Database user (default: countersign).")
-  private String user = "countersign";
-
-  @Option(
-      names = "--database-password-file",
-      paramLabel = "FILE",
-      description = "File whose first line is that user's password.")
-  private @Nullable Path password;
+  @Mixin private DatabaseAccess database = new DatabaseAccess();
 
   @Option(
       names = "--held-keys",
@@ -57,7 +39,7 @@ final class NodeOptions {
   @Mixin private ConsoleOptions console = new ConsoleOptions();
 
   NodeSettings settings() {
-    return new NodeSettings(
-        operators, needed, targets, url, user, password, heldKeys, console.settings());
+    return database.addedTo(
+        new NodeSettings(operators, needed, targets, "", "", null, heldKeys, console.settings()));
   }
 }

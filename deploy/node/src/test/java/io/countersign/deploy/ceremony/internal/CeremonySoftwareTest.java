@@ -1,4 +1,4 @@
-package io.countersign.deploy.ceremony;
+package io.countersign.deploy.ceremony.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.countersign.deploy.ceremony;
+package io.countersign.deploy.ceremony.internal;
 
 import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.internal.Tools;
@@ -13,12 +13,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The hash that a ceremony's parties compare. Unlike nodes, they also load the {@link Tools}. */
-final class CeremonySoftware {
+public final class CeremonySoftware {
   private static @Nullable Octets ours;
 
   private CeremonySoftware() {}
 
-  static synchronized Octets ofThisProcess() throws IOException {
+  public static synchronized Octets ofThisProcess() throws IOException {
     if (ours == null) {
       ours = of(SoftwareHash.ofThisProcess(), Tools.open().jars());
     }

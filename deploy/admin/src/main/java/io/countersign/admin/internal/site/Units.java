@@ -1,0 +1,61 @@
+package io.countersign.admin.internal.site;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.deploy.local.internal.PipedProcess;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The systemd units of the nodes on this machine. */
+public final class Units {
+  private Units() {}
+
+  /** Returns true if systemd runs this machine, by the test of {@code sd_booted(3)}. */
+  public static boolean areAvailable() {
+    return Files.isDirectory(Path.of("/run/systemd/system"));
+  }
+
+  /** Returns the command that enables and starts nodes. */
+  public static List<String> startCommand(List<String> nodes) {
+    List<String> command = new ArrayList<>(List.of("systemctl", "enable", "--now"));
+    nodes.forEach(node -> command.add(unit(node)));
+    return command;
+  }
+
+  private static String unit(String node) {
+    return "countersign@" + node;
+  }
+
+  /** Enables and starts nodes, as root, and waits until systemd reports them as started. */
+  public static void start(List<String> nodes, Listener listener)
+      throws IOException, InterruptedException {
+    listener.progress("starting " + String.join(", ", nodes));
+    boolean started = succeeds(startCommand(nodes), listener);
+    List<String> down = new ArrayList<>();
+    for (String node : nodes) {
+      if (!succeeds(List.of("systemctl", "is-active", "--quiet", unit(node)), listener)) {
+        down.add(node);
+      }
+    }
+    if (!started || !down.isEmpty()) {
+      List<String> failed = down.isEmpty() ? nodes : down;
+      throw new AdminException(
+          Reason.LOCAL,
+          "the nodes are installed, but systemd could not enable and start %s: see 'journalctl -u %s', fix the cause, and repeat this command"
+              .formatted(String.join(", ", failed), unit(failed.get(0))));
+    }
+    listener.progress("running, and enabled at boot: " + String.join(", ", nodes));
+  }
+
+  private static boolean succeeds(List<String> command, Listener listener)
+      throws IOException, InterruptedException {
+    return PipedProcess.run(
+            command, InputStream.nullInputStream(), listener::progress, listener::progress)
+        == 0;
+  }
+}

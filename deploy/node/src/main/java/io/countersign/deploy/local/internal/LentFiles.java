@@ -1,0 +1,62 @@
+package io.countersign.deploy.local.internal;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Temporary copies of root's files, which one other user can read. They are in memory where {@code
+ * /run} is, and in a directory of root's, so that the user cannot redirect a write.
+ */
+public final class LentFiles implements Closeable {
+  private static final Path RUN = Path.of("/run");
+
+  private final String user;
+  private final Map<Path, Path> originals = new LinkedHashMap<>();
+
+  public LentFiles(String user) {
+    this.user = user;
+  }
+
+  /** Returns a copy of a file or pipe. */
+  public Path copy(Path file) throws IOException {
+    Path folder =
+        Files.createTempDirectory(
+            Files.isWritable(RUN) ? RUN : Path.of(System.getProperty("java.io.tmpdir")),
+            "countersign-");
+    Path copy = folder.resolve("input");
+    originals.put(copy, file);
+    folder.toFile().deleteOnExit();
+    copy.toFile().deleteOnExit();
+    try (var in = Files.newInputStream(file)) {
+      Files.copy(in, copy);
+    }
+    Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("r--------"));
+    Files.setOwner(
+        copy, FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(user));
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
+    return copy;
+  }
+
+  /** Returns a message that names the originals in place of the copies. */
+  public String withOriginals(String line) {
+    String text = line;
+    for (Map.Entry<Path, Path> one : originals.entrySet()) {
+      text = text.replace(one.getKey().toString(), one.getValue().toString());
+    }
+    return text;
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Path copy : originals.keySet()) {
+      Files.deleteIfExists(copy);
+      Files.deleteIfExists(copy.resolveSibling(""));
+    }
+  }
+}
