@@ -6,13 +6,14 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls a node's directory for new configuration records, for nodes outside the cluster. A record
- * is applied only if the admin key signed it (I3). An invalid file is logged once and left in
- * place. Not thread-safe.
+ * Polls a node's directory for new configuration records, for nodes outside the cluster. It also
+ * takes those that other nodes on this machine have received. A record is applied only if the admin
+ * key signed it (I3). An invalid file is logged once and left in place. Not thread-safe.
  */
 final class ConfigPoller {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigPoller.class);
@@ -21,6 +22,7 @@ final class ConfigPoller {
   private final String self;
   private final OwnEntry own;
   private final RecordFolder folder;
+  private final Neighbours neighbours;
   private final Ring ring;
   private final RecordFolder.Sink sink;
   private long lastPoll = System.nanoTime();
@@ -33,6 +35,7 @@ final class ConfigPoller {
     this.self = self;
     this.own = new OwnEntry(ring, self);
     this.folder = folder;
+    this.neighbours = new Neighbours(folder);
     this.ring = ring;
     this.sink = sink;
     try {
@@ -62,7 +65,16 @@ final class ConfigPoller {
       return;
     }
     lastPoll = now;
+    read();
+  }
+
+  /** Applies new records. */
+  void read() {
     try {
+      Optional<Ring.Next> received = neighbours.next(ring);
+      if (received.isPresent()) {
+        folder.keep(received.get());
+      }
       if (folder.obey(ring, sink) > 0) {
         LOG.info("applied configuration record {}", ring.sequence());
       }
