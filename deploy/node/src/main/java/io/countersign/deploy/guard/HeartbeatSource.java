@@ -5,6 +5,7 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.membership.internal.Moves;
+import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
@@ -190,6 +191,7 @@ public final class HeartbeatSource implements AutoCloseable {
         part.period().toMillis());
     try (DatagramChannel channel = DatagramChannel.open()) {
       BeatPort.bind(channel, listen);
+      Readiness.report();
       long next = System.nanoTime();
       while (!Thread.currentThread().isInterrupted() && !records.endsThisNode()) {
         records.poll();

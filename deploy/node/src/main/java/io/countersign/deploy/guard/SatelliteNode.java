@@ -2,6 +2,7 @@ package io.countersign.deploy.guard;
 
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.guard.BeatRefused;
@@ -103,6 +104,7 @@ public final class SatelliteNode implements AutoCloseable {
       channel.configureBlocking(false);
       channel.register(selector, SelectionKey.OP_READ);
       LOG.info("satellite {} answers at {}", config.node(), config.bind().listen());
+      Readiness.report();
       ByteBuffer buffer = ByteBuffer.allocate(LONGEST);
       while (!Thread.currentThread().isInterrupted() && !mustEnd()) {
         buffer.clear();

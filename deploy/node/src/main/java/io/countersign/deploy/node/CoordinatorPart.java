@@ -34,6 +34,7 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.notify.internal.ApproverNotifier;
+import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -306,6 +307,7 @@ final class CoordinatorPart implements NodePart {
                           bound.failure());
                     }
                     context.getLog().info("/v1 listens at {}", bind);
+                    Readiness.report();
                     return Behaviors.same();
                   })
               .build();

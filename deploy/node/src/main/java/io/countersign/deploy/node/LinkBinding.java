@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Tcp;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.link.LinkServer;
+import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.protocol.wire.SealedEnvelope;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class LinkBinding {
                           bound.failure());
                     }
                     context.getLog().info("listening for the message server at {}", listen);
+                    Readiness.report();
                     return Behaviors.same();
                   })
               .build();

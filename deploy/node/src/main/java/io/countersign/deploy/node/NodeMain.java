@@ -26,6 +26,7 @@ import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.membership.internal.OwnEntry;
 import io.countersign.deploy.node.internal.ServiceRole;
 import io.countersign.deploy.node.internal.SharedNode;
+import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsException;
@@ -172,6 +173,11 @@ public final class NodeMain {
       shared.ifPresent(SharedNode::awaitTurn);
       ActorSystem<Void> system = start(part, keys, settings);
       shared.ifPresent(node -> node.started(system::terminate));
+      // The other two report once they have bound their API or link.
+      if (!(config.part() instanceof NodeConfig.CoordinatorPart)
+          && !config.isBehindMessageServer()) {
+        Readiness.report();
+      }
       system.getWhenTerminated().toCompletableFuture().join();
     } finally {
       part.ended();

@@ -11,6 +11,7 @@ import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.membership.internal.OwnEntry;
 import io.countersign.deploy.node.NodeExit;
 import io.countersign.deploy.node.NodeStopException;
+import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -103,6 +104,7 @@ public final class ServiceNode implements AutoCloseable {
   public void run(Front front) throws IOException {
     OwnEntry own = new OwnEntry(ring, config.node());
     Runnable watch = start(front);
+    Readiness.report();
     while (!Thread.currentThread().isInterrupted()
         && !ring.revokes(config.node())
         && own.change().isEmpty()) {

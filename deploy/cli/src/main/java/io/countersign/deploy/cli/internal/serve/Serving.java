@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.serve;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.systemd.internal.Readiness;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Matcher;
@@ -37,6 +38,7 @@ public final class Serving {
                 },
                 "stop-server"));
     announce.run();
+    Readiness.report();
     stopped.await();
     return ExitCode.DONE.code();
   }
