@@ -1,4 +1,6 @@
-# One node of ../three-places.conf in Kubernetes: the device amber in Frankfurt.
+# One node of a ring in Kubernetes: the device amber in Frankfurt, which the ring file lists as
+#
+#   { name = amber, address = "amber.fra.svc.cluster.local:25520", beats = "amber.fra.svc.cluster.local:25521" }
 #
 # Each place is a namespace and each node a Service, so amber is amber.fra.svc.cluster.local, its recorded address. If the places
 # are separate Kubernetes clusters, make the Service a LoadBalancer, and give the ceremony the names of the load balancers instead.
@@ -9,7 +11,7 @@
 #   bind { host = "0.0.0.0" }
 #
 # Every other node is the same with its own name and namespace. Only devices have the port for heartbeats. A coordinator also has port 8443.
-# Heartbeat sources and satellites have one UDP port (25530 in the example): leave out their livenessProbe, or they are killed every minute.
+# Heartbeat sources and satellites have one UDP port (their address): leave out their livenessProbe, or they are killed every minute.
 apiVersion: v1
 kind: Service
 metadata: { name: amber, namespace: fra }

@@ -116,15 +116,39 @@ public record CeremonyFolder(RingFolder ring) {
   boolean leaveInstalled(Plan plan) throws IOException {
     for (Plan.Seat seat : plan.seats()) {
       boolean isOver = plan.addsKeys() || Files.exists(place(plan, seat));
-      if (Files.exists(seat(seat.name())) && isOver) {
-        Optional<ProcessLock> free = ProcessLock.tryAcquire(seat(seat.name()).resolve("lock"));
-        if (free.isPresent()) {
-          free.get().close();
-          leave(List.of(seat));
-        }
+      if (Files.exists(seat(seat.name())) && isOver && isIdle(seat)) {
+        leave(List.of(seat));
       }
     }
     return Files.notExists(path());
+  }
+
+  /**
+   * Destroys what participants left of an earlier ceremony for the same new ring, whose end they
+   * did not hear. Does nothing if one of them runs or is installed, or if the relay is here.
+   *
+   * @return true if it destroyed anything
+   */
+  public boolean makeWayFor(Plan plan) throws IOException {
+    Optional<Plan> earlier = known().filter(other -> !other.equals(plan) && !other.addsKeys());
+    if (earlier.isEmpty() || Files.exists(ring.path()) || Files.exists(transcript())) {
+      return false;
+    }
+    for (Plan.Seat seat : earlier.get().seats()) {
+      if (Files.exists(seat(seat.name())) && !isIdle(seat)) {
+        return false;
+      }
+    }
+    leave(earlier.get().seats());
+    return true;
+  }
+
+  private boolean isIdle(Plan.Seat seat) throws IOException {
+    Optional<ProcessLock> free = ProcessLock.tryAcquire(seat(seat.name()).resolve("lock"));
+    if (free.isPresent()) {
+      free.get().close();
+    }
+    return free.isPresent();
   }
 
   /** Returns true if any participant keeps its files in this directory. */

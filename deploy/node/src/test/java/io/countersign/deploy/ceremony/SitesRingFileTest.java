@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.deploy.config.internal.Sites;
+import io.countersign.deploy.local.ProcessLock;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -183,6 +185,26 @@ class SitesRingFileTest {
     assertThatThrownBy(() -> plan(TEXT + "sites = []")).hasMessageContaining("sites is empty");
     assertThatThrownBy(() -> plan(TEXT.substring(0, TEXT.indexOf("people"))))
         .hasMessageContaining("people is missing");
+  }
+
+  @Test
+  void aHostDropsAnEarlierCeremonyUnlessItRunsOrIsInstalled() throws IOException {
+    Plan earlier = plan(TEXT);
+    Plan corrected = plan(TEXT.replace("par.example", "paris.example"));
+    CeremonyFolder host = CeremonyFolder.of(folder, "team");
+    host.begin(earlier);
+    Path lock = Files.createDirectories(host.seat("fra")).resolve("lock");
+
+    assertThat(host.makeWayFor(earlier)).isFalse();
+    ProcessLock running = ProcessLock.tryAcquire(lock).orElseThrow();
+    assertThat(host.makeWayFor(corrected)).isFalse();
+    running.close();
+    Files.createDirectory(host.ring().path());
+    assertThat(host.makeWayFor(corrected)).isFalse();
+    Files.delete(host.ring().path());
+
+    assertThat(host.makeWayFor(corrected)).isTrue();
+    assertThat(host.path()).doesNotExist();
   }
 
   @Test

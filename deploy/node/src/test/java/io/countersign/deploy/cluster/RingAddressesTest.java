@@ -27,9 +27,20 @@ class RingAddressesTest {
   private static final String AMBER = "amber.fra.svc.cluster.local:25520";
 
   private final Path folder;
-  private final String example = Files.readString(EXAMPLES.resolve("three-places.conf"));
+  private final String example =
+      """
+      version = 1, ring = continent, lead = amber
+      devices = [
+        { name = amber, address = "amber.fra.svc.cluster.local:25520", beats = "amber.fra.svc.cluster.local:25521" }
+        { name = basalt, address = "b:1", beats = "b:2" } ]
+      agents = [ { name = office, address = "o:1", cards { amber = [ ada, alan ], basalt = [ ben, cleo ] } } ]
+      coordinators = [ { name = desk, address = "d:1", api = "desk-fra.fra.svc.cluster.local:8443" } ]
+      requesters = [ pipeline ]
+      heartbeat.sources = [ { name = pulse, address = "p:1" } ]
+      keys = [ { name = swa, purpose = admin, bits = 3072, threshold = 2, quorum = 2 } ]
+      """;
 
-  RingAddressesTest(@TempDir Path folder) throws IOException {
+  RingAddressesTest(@TempDir Path folder) {
     this.folder = folder;
   }
 
@@ -78,7 +89,7 @@ class RingAddressesTest {
   }
 
   @Test
-  void theKubernetesServiceHasTheNameAndPortsOfTheExampleRing() throws IOException {
+  void theKubernetesServiceHasTheNameAndPortsOfItsRingFileEntry() throws IOException {
     String manifest = Files.readString(EXAMPLES.resolve("three-places/node.yaml"));
     Matcher service =
         Pattern.compile(
@@ -89,11 +100,10 @@ class RingAddressesTest {
     assertThat(service.find()).isTrue();
     String host = service.group(1) + "." + service.group(2) + ".svc.cluster.local:";
 
-    assertThat(read(example).seats())
-        .anyMatch(
-            seat ->
-                seat.address().equals(host + service.group(3))
-                    && seat.door().equals(host + service.group(4)));
+    assertThat(manifest)
+        .contains(
+            "address = \"%s\", beats = \"%s\""
+                .formatted(host + service.group(3), host + service.group(4)));
   }
 
   private void assertRefused(String text, String fix) {

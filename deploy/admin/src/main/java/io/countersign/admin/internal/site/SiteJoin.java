@@ -117,6 +117,9 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home) {
       listener.progress("installed already, and left unchanged: " + String.join(", ", nodes()));
       return;
     }
+    if (folder.makeWayFor(plan)) {
+      listener.progress("destroyed what an earlier, unfinished ceremony of this ring left here");
+    }
     LocalSeats seats = new LocalSeats(plan, host.seats());
     boolean begun = Files.exists(folder.path().resolve("seats").resolve(host.name()));
     if (folder.known().isPresent() || Files.exists(ring().path())) {

@@ -1,0 +1,103 @@
+package io.countersign.deploy.cli.internal.ceremony;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.deploy.ceremony.PlanFile;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
+import io.countersign.deploy.config.internal.Sites;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class InitCommandTest {
+  private static final String ADA = "../docs/examples/people/ada.enrol";
+  private static final String BEN = "../docs/examples/people/ben.enrol";
+  private static final String SITES = "--site fra=FRA.example --site ams=::1 --site 007=a:9000,b";
+  private static final String WHOLE = "--ring null " + SITES + " --people " + ADA + "," + BEN;
+
+  private final Path folder;
+  private final Path file;
+
+  InitCommandTest(@TempDir Path folder) {
+    this.folder = folder;
+    this.file = folder.resolve("ring.conf");
+  }
+
+  private Plan init(String options, Optional<Confirmation.Terminal> terminal)
+      throws IOException, InterruptedException {
+    List<String> arguments = new ArrayList<>(List.of(options.split(" ")));
+    arguments.add("--output=" + file);
+    CommandLine.populateCommand(new InitCommand(terminal), arguments.toArray(String[]::new)).call();
+    return PlanFile.read(file, Clock.systemUTC());
+  }
+
+  private Plan init(String options) throws IOException, InterruptedException {
+    return init(options, Optional.empty());
+  }
+
+  @Test
+  void writesARingOfPeopleFarFromTheirEnrolments() throws Exception {
+    Plan plan = init(WHOLE + " --key release --type ed25519 --bits 2048 --coordinators 3");
+
+    assertThat(plan.ring()).isEqualTo("null");
+    assertThat(Sites.hosts(plan))
+        .map(host -> host.name() + " " + host.seats().get(0).address())
+        .containsExactly(
+            "fra fra.example:7100", "ams [::1]:7100", "007 b:9000", "007-server a:9000");
+    assertThat(plan.seats(Role.COORDINATOR)).hasSize(3);
+    assertThat(plan.swa().bits()).isEqualTo(2048);
+    assertThat(plan.key("release").hasDealer()).isFalse();
+    assertThat(PlanAccess.of(plan).policy().machines()).isEmpty();
+    assertThat(PlanAccess.of(plan).policy().requester("operator").orElseThrow().person()).isEmpty();
+  }
+
+  @Test
+  void asksForWhatTheOptionsLeaveOut() throws Exception {
+    Path near = Files.copy(Path.of(ADA), folder.resolve("ada's \"card\".enrol"));
+    Queue<String> answers =
+        new ArrayDeque<>(List.of("team ", "fra = a", "ams=b", "", near.toString(), BEN, ""));
+
+    Plan plan = init("--key=main", Optional.of(question -> answers.poll()));
+
+    assertThat(Sites.names(plan)).containsExactly("fra", "ams");
+    assertThat(plan.distinctAgents()).map(Plan.Agent::name).containsExactly("ada", "ben");
+    assertThat(file).content().contains("enrolment = \"ada's");
+    assertThatThrownBy(() -> init("--force", Optional.of(question -> null)))
+        .hasMessageContaining("the input has ended");
+    assertThatThrownBy(() -> init(SITES)).hasMessageContaining("give --ring NAME");
+  }
+
+  @Test
+  void canBeRepeatedAndReplacesAnotherFileOnlyIfForced() throws Exception {
+    init(WHOLE);
+    init(WHOLE);
+
+    assertThatThrownBy(() -> init(WHOLE + " --key other")).hasMessageContaining("--force");
+    assertThat(init(WHOLE + " --key other --force").key("other").bits()).isEqualTo(3072);
+  }
+
+  @Test
+  void listsAllProblemsAndWritesNothing() {
+    assertThatThrownBy(
+            () -> init("--ring Team --site fra --site ams=a_b --people no.enrol --coordinators 2"))
+        .hasMessageContainingAll(
+            "'Team' is no name", "NAME=HOST", "'a_b'", "no.enrol", "two people", "not 2");
+    assertThatThrownBy(() -> init(WHOLE + " --bits 1024"))
+        .hasMessageStartingWith("No ring file was written")
+        .hasMessageContaining("1024 bits");
+    assertThat(folder).isEmptyDirectory();
+  }
+}
