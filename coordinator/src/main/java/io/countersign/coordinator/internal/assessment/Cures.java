@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.assessment;
 
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.RingSites;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,8 +13,9 @@ final class Cures {
 
   /** Returns true for a ring on one machine, whose commands create and start the nodes. */
   static boolean isLocal(Ring ring) {
-    return ring.inForce(Role.COORDINATOR).stream()
-        .allMatch(one -> one.address().startsWith("127."));
+    return RingSites.names(ring).isEmpty()
+        && ring.inForce(Role.COORDINATOR).stream()
+            .allMatch(one -> one.address().startsWith("127."));
   }
 
   /** Names the node's machine, unless the ring has only one. */

@@ -4,6 +4,7 @@ import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.RingSites;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -79,7 +80,6 @@ final class Replacement {
     if (keys.stream().anyMatch(key -> approvers(key).contains("NAMES"))) {
       steps.add(Cures.addApprover("all", keys.stream().map(Ring.KeySet::name).toList()));
     }
-    successors.forEach((old, next) -> steps.addAll(prepare(ring, old, next)));
     boolean alike = keys.stream().map(this::approvers).distinct().count() == 1;
     steps.addAll(successors.size() == 1 && alike ? inOneOrder() : keyByKey());
     return steps;
@@ -109,11 +109,18 @@ final class Replacement {
     if (Cures.isLocal(ring)) {
       return List.of();
     }
+    if (RingSites.isSite(ring, model)) {
+      return List.of(newSite(device));
+    }
     List<String> options = new ArrayList<>(List.of("--device", device, "--address", "HOST:PORT"));
     if (ring.guard(model).isPresent()) {
       options.addAll(List.of("--beats", "HOST:PORT"));
     }
     return List.of(Cures.run("ring join", options).at(device));
+  }
+
+  private static Step newSite(String name, String... options) {
+    return Cures.run("ring join", List.of("--site", name, "--address", "HOST"), options).at(name);
   }
 
   static String operand(Ring ring, String device) {
@@ -124,12 +131,25 @@ final class Replacement {
     String old = successors.keySet().iterator().next();
     List<String> words = new ArrayList<>(List.of(old, "--with", operand(ring, successor(old))));
     words.addAll(approvers(keys.get(0)));
-    return List.of(Cures.run("device replace", words).administered());
+    List<Step> steps =
+        new ArrayList<>(
+            RingSites.sharedCoordinator(ring, old).isPresent()
+                ? List.of(
+                    newSite(
+                        successor(old),
+                        "--database-url",
+                        "URL",
+                        "--database-password-file",
+                        "FILE"))
+                : prepare(ring, old, successor(old)));
+    steps.add(Cures.run("device replace", words).administered());
+    return steps;
   }
 
   /** A broken device accepts no share, so no order may keep one. */
   private List<Step> keyByKey() {
     List<Step> steps = new ArrayList<>();
+    successors.forEach((old, next) -> steps.addAll(prepare(ring, old, next)));
     List<String> joining = successors.values().stream().map(one -> operand(ring, one)).toList();
     steps.add(Cures.run("device add", joining, "--no-key").administered());
     Map<List<String>, List<String>> keysByOptions = new LinkedHashMap<>();
@@ -145,6 +165,10 @@ final class Replacement {
             steps.add(
                 Cures.run("key reshare", names, options.toArray(String[]::new)).administered()));
     steps.add(Cures.run("device remove", successors.keySet(), "--revoke-now").administered());
+    for (String old : successors.keySet()) {
+      RingSites.source(ring, old)
+          .ifPresent(source -> steps.add(Step.run("member", "revoke", source).administered()));
+    }
     return steps;
   }
 

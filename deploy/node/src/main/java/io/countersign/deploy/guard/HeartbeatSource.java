@@ -10,6 +10,7 @@ import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Software;
+import io.countersign.protocol.evidence.internal.RingSites;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.guard.BeatSealer;
 import io.countersign.protocol.guard.PairSecret;
@@ -223,13 +224,24 @@ public final class HeartbeatSource implements AutoCloseable {
     List<String> unserved = unserved(ring, self, targets);
     List<NodeConfig.Target> known = unserved.isEmpty() ? List.of() : configured.get();
     for (String device : unserved) {
-      if (targets.addAll(known.stream().filter(one -> one.device().equals(device)).toList())) {
+      if (targets.addAll(targetsOf(ring, device, known))) {
         Octets agreement = ring.party(device).orElseThrow().agreement();
         sealer.add(device, PairSecret.of(ring.name(), keys.agreement(), agreement));
         sealer.startAbove(sealer.highest());
         LOG.info("heartbeat for {} too", device);
       }
     }
+  }
+
+  /** Returns a device's configured targets, or else the one that follows for a site's device. */
+  private static List<NodeConfig.Target> targetsOf(
+      Ring ring, String device, List<NodeConfig.Target> all) {
+    List<NodeConfig.Target> own = all.stream().filter(one -> one.device().equals(device)).toList();
+    return own.isEmpty()
+        ? RingSites.guardAddress(ring, device).stream()
+            .map(address -> new NodeConfig.Target(device, Endpoint.parse(address)))
+            .toList()
+        : own;
   }
 
   /** A service keeps its name when it gets new keys. */

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A device that is to join a ring, with all that the record must list for it.
  *
- * @param parties the device, and its message server and approvers' node if it has them
+ * @param parties the device, and the nodes that come with it
  * @param guard where it listens for heartbeats; empty if it has no guard
  * @param machines the approvers on its approvers' node
  * @param origin its manufacturer's certificates, DER in hex; empty if it has none

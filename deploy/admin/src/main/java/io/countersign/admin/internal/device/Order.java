@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.Roster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +26,8 @@ public final class Order {
   private final Custody custody;
   private final RingChange change;
   private final Holders holders;
+  private final List<NewDevice> registered = new ArrayList<>();
+  private final List<GuardPolicy> guards = new ArrayList<>();
 
   public Order(Ring ring, HolderSettings settings) {
     this.ring = ring;
@@ -55,10 +58,22 @@ public final class Order {
         .ifPresent(
             like -> {
               GuardPolicy guard = GuardPolicy.of(device.name(), like.heartbeat());
-              change.guard(like.asked().map(guard::asking).orElse(guard));
+              guards.add(like.asked().map(guard::asking).orElse(guard));
             });
+    guards.forEach(change::guard);
     holders.add(device);
+    registered.add(device);
     return this;
+  }
+
+  /**
+   * Completes the change for those new devices that come as sites. Call it once, after {@link
+   * #register}.
+   *
+   * @return warnings for the administrator
+   */
+  public List<String> swapSites(Optional<String> replaced) {
+    return new SiteSwap(ring, registered, replaced).applyTo(change, guards);
   }
 
   /** Orders new shares for a key's present devices, without those that are revoked. */

@@ -12,6 +12,8 @@ import io.countersign.admin.internal.party.DeviceRequest;
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.RingSites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,6 +99,12 @@ public final class RemoteDevices {
         requests.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
     String beats = request.device().api();
     boolean guarded = ring.guard(model).isPresent();
+    if (!guarded && request.nodes().stream().anyMatch(one -> one.role() == Role.HEARTBEAT)) {
+      throw new AdminException(
+          Reason.REFUSED,
+          "%s is a site, but %s has no guard: on the new machine, use 'countersign ring join --device %s' in place of --site"
+              .formatted(name, model, name));
+    }
     if (guarded == beats.isEmpty()) {
       throw new AdminException(
           Reason.REFUSED,
@@ -129,14 +137,29 @@ public final class RemoteDevices {
     requests.stream()
         .filter(request -> !request.device().api().isEmpty())
         .forEach(request -> guards.put(request.name(), request.device().api()));
-    Welcome welcome = Welcome.of(updater.session(), updater.folder()).withGuards(guards);
+    Map<String, String> apis = new LinkedHashMap<>();
+    requests.stream()
+        .flatMap(request -> request.nodes().stream())
+        .filter(node -> node.role() == Role.COORDINATOR)
+        .forEach(node -> apis.put(node.name(), node.api()));
+    Welcome welcome =
+        Welcome.of(updater.session(), updater.folder()).withGuards(guards).withApis(apis);
     new Installer(home, welcome, ring, updater::progress).updateParties(Map.of());
     output.get().write(welcome, ring, "ring join", updater::progress).forEach(updater::report);
+    if (names.stream().anyMatch(name -> RingSites.isSite(ring, name))) {
+      updater.progress(
+          "run it with sudo%s. The other sites' hosts need no command"
+              .formatted(apis.isEmpty() ? "" : " and the same --database options as before"));
+    }
+    if (!apis.isEmpty()) {
+      updater.progress(
+          "other requesters learn the new coordinator's address with: countersign node install "
+              + output.get().name());
+    }
 
     List<String> untold =
         guards.keySet().stream()
-            .flatMap(device -> ring.guard(device).stream())
-            .flatMap(guard -> Stream.concat(guard.sources().stream(), guard.satellites().stream()))
+            .flatMap(device -> untold(ring, device))
             .distinct()
             .filter(node -> !ring.revokes(node) && !updater.folder().nodeNames().contains(node))
             .toList();
@@ -146,5 +169,18 @@ public final class RemoteDevices {
           "a new device arms only once its heartbeat sources and satellites know it. On the machines of %s, run: countersign node install %s"
               .formatted(String.join(", ", untold), output.get().name()));
     }
+  }
+
+  /** A site's source gets records from the nodes beside it, and knows where other sites listen. */
+  private static Stream<String> untold(Ring ring, String device) {
+    List<String> told =
+        RingSites.isSite(ring, device)
+            ? ring.parties(Role.DEVICE).stream()
+                .flatMap(site -> RingSites.source(ring, site.name()).stream())
+                .toList()
+            : List.of();
+    return ring.guard(device).stream()
+        .flatMap(guard -> Stream.concat(guard.sources().stream(), guard.satellites().stream()))
+        .filter(node -> !told.contains(node));
   }
 }

@@ -98,6 +98,7 @@ final class Resharing {
       List<Ring.KeySet> keys, List<String> joining, List<String> leaving, String ordered)
       throws IOException, InterruptedException {
     List<String> names = keys.stream().map(Ring.KeySet::name).toList();
+    List<String> warnings = order.swapSites(leaving.stream().findFirst());
     if (joining.stream().noneMatch(remote::has)) {
       updater.summarizeBy(MadeHere::folded);
     }
@@ -117,7 +118,7 @@ final class Resharing {
           }
           updater.report("removed", removed);
         });
-    return updater.apply(current -> order.change(), ordered);
+    return updater.apply(current -> order.change(), warnings, ordered);
   }
 
   private void install() throws IOException {

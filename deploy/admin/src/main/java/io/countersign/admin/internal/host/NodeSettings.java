@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.RingSites;
 import io.countersign.protocol.guard.SatelliteOperators;
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
@@ -130,7 +131,9 @@ public record NodeSettings(
     Map<String, String> all = new LinkedHashMap<>(targets);
     for (GuardPolicy guard : ring.record().guards()) {
       String device = guard.device();
-      Optional.ofNullable(known.get(device)).ifPresent(address -> all.putIfAbsent(device, address));
+      Optional.ofNullable(known.get(device))
+          .or(() -> RingSites.guardAddress(ring, device))
+          .ifPresent(address -> all.putIfAbsent(device, address));
       require(
           all.containsKey(device) || ring.revokes(device) || !guard.sources().contains(source),
           "it is not known where %s listens for heartbeats: add --target %s=HOST:PORT, with device.guard.listen of its node.conf"

@@ -6,12 +6,15 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.NodeSettings;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.admin.internal.party.Newcomer;
+import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.InterimCoordinator;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +36,12 @@ public record Installation(
    * @param updated those that got records or addresses
    */
   public record Result(Ring ring, Map<String, String> installed, List<String> updated) {}
+
+  /** Returns true if a home has this ring, or the keys of a party that it lists. */
+  public static boolean concerns(Path home, Ring ring) {
+    return Files.exists(RingFolder.of(home, ring.name()).path())
+        || ring.parties().stream().anyMatch(party -> Newcomer.of(home, party.name()).exists());
+  }
 
   public Result applyTo(Path home, Listener listener) throws IOException {
     Welcome welcome = Welcome.read(file).withApis(apis);

@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.join;
 
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.Binding;
 import io.countersign.admin.internal.host.ConfigFile;
 import io.countersign.admin.internal.host.MachineCards;
 import io.countersign.admin.internal.host.NodeSettings;
@@ -26,6 +27,7 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.RingSites;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -173,6 +175,10 @@ public final class Installer {
     } else {
       ConfigFile config = new ConfigFile(conf);
       complete.applyTo(config, role, listener);
+      if (RingSites.names(ring).stream()
+          .anyMatch(site -> RingSites.nodes(ring, site).contains(party.name()))) {
+        Binding.applyTo(config);
+      }
       new MachineCards(newcomer.keys()).applyTo(config, ring.agentsAt(party.name()));
       config.save();
       if (role == Role.DEVICE) {

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.RingSites;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,8 @@ import java.util.List;
 /**
  * A device's request to join a ring.
  *
- * @param nodes the verified requests of the device and, if it has one, of its message server
+ * @param nodes the verified requests of the device, and of its message server or of its site's
+ *     heartbeat source and coordinator
  * @param chain the manufacturer's certificates of the device's identity key, DER in hex
  */
 public record DeviceRequest(List<JoinRequest> nodes, List<String> chain) {
@@ -24,6 +26,12 @@ public record DeviceRequest(List<JoinRequest> nodes, List<String> chain) {
   private static final String TYPE = "countersign-device-join";
   private static final String CHECK = "join";
   private static final int MAX_CHARS = 128 * 1024;
+  private static final List<List<Role>> SHAPES =
+      List.of(
+          List.of(Role.DEVICE),
+          List.of(Role.DEVICE, Role.MESSAGE_SERVER),
+          List.of(Role.DEVICE, Role.HEARTBEAT),
+          List.of(Role.DEVICE, Role.HEARTBEAT, Role.COORDINATOR));
 
   /**
    * The file. It has no signature of its own: each request has one, the chain names the device's
@@ -47,7 +55,7 @@ public record DeviceRequest(List<JoinRequest> nodes, List<String> chain) {
     } catch (EvidenceException | IllegalArgumentException e) {
       throw new AdminException(
           Reason.INTEGRITY,
-          "%s is not an intact join request of a device (%s): get the file that 'countersign ring join --device' wrote"
+          "%s is not an intact join request of a device (%s): get the file that 'countersign ring join --device' or '--site' wrote"
               .formatted(file, e.getMessage()));
     }
   }
@@ -58,13 +66,22 @@ public record DeviceRequest(List<JoinRequest> nodes, List<String> chain) {
     List<JoinRequest> nodes = stored.requests().stream().map(JoinRequest::verified).toList();
     List<Role> roles = nodes.stream().map(JoinRequest::role).toList();
     boolean fits =
-        roles.equals(List.of(Role.DEVICE))
-            || (roles.equals(List.of(Role.DEVICE, Role.MESSAGE_SERVER))
-                && nodes.get(1).name().equals(nodes.get(0).name() + Ring.MESSAGE_SERVER_SUFFIX));
+        SHAPES.contains(roles)
+            && nodes.stream()
+                .allMatch(one -> one.name().equals(nodes.get(0).name() + suffix(one.role())));
     if (stored.v() != VERSION || !stored.type().equals(TYPE) || !fits) {
-      throw new EvidenceException(CHECK, "it is not of one device and its message server");
+      throw new EvidenceException(CHECK, "it is not of one device and the nodes of its name");
     }
     return new DeviceRequest(nodes, stored.chain());
+  }
+
+  private static String suffix(Role role) {
+    return switch (role) {
+      case MESSAGE_SERVER -> Ring.MESSAGE_SERVER_SUFFIX;
+      case HEARTBEAT -> RingSites.SOURCE_SUFFIX;
+      case COORDINATOR -> RingSites.COORDINATOR_SUFFIX;
+      default -> "";
+    };
   }
 
   /** Returns true if these are the first bytes of such a file. */

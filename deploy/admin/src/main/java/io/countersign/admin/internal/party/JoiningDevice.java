@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.local.CertificateFiles;
 import io.countersign.deploy.local.internal.PartyKeys;
+import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -34,6 +35,11 @@ public record JoiningDevice(Path home, String name, String address, String beats
    * @param made the directory of a manufacturer's key and certificates
    */
   public Octets request(Optional<Path> made) throws IOException {
+    return request(made, List.of());
+  }
+
+  /** Like {@link #request(Optional)}, with the other nodes of the device's site. */
+  public Octets request(Optional<Path> made, List<Plan.Seat> others) throws IOException {
     Newcomer device = device();
     Optional<Newcomer> front =
         server.isEmpty()
@@ -47,6 +53,10 @@ public record JoiningDevice(Path home, String name, String address, String beats
     requests.add(device.create(Role.DEVICE, address, beats, identity, now).strip());
     if (front.isPresent()) {
       requests.add(front.get().create(Role.MESSAGE_SERVER, server, "", now).strip());
+    }
+    for (Plan.Seat seat : others) {
+      Newcomer other = Newcomer.of(home, seat.name());
+      requests.add(other.create(seat.kind(), seat.address(), seat.door(), now).strip());
     }
     return DeviceRequest.encode(requests, chain);
   }

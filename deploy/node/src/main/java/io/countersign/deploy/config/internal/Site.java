@@ -4,6 +4,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.RingSites;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -23,8 +24,8 @@ import java.util.regex.Pattern;
  * @param coordinator whether the site has a coordinator
  */
 public record Site(String name, List<String> hosts, Optional<Integer> port, boolean coordinator) {
-  public static final String SOURCE_SUFFIX = "-pulse";
-  public static final String COORDINATOR_SUFFIX = "-coordinator";
+  public static final String SOURCE_SUFFIX = RingSites.SOURCE_SUFFIX;
+  public static final String COORDINATOR_SUFFIX = RingSites.COORDINATOR_SUFFIX;
 
   private static final int FIRST_PORT = 7100;
   private static final int API_PORT = 7443;

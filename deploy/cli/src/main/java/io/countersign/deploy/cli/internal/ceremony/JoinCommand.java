@@ -51,18 +51,19 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "join",
     description = {
-      "Take part in a ceremony, or join a running ring as a device.",
+      "Take part in a ceremony, or join a running ring as a device or site.",
       "In a ceremony, the command generates the participant's keys here, shows the roster's fingerprint for"
           + " confirmation, and runs until the ring is created. After an interruption, run the"
           + " same command to resume.",
       "Where the Debian package is installed, 'sudo countersign ring join' installs a node as the"
           + " user countersign, where the systemd unit countersign@NAME looks for it. With --site, it also starts the units.",
-      "A new device of a running ring runs it twice: with --device, which writes a join request"
+      "A new device or site of a running ring runs it twice: with --address, which writes a join request"
           + " for 'device add' or 'device replace', and then with the welcome file"
           + " that the administrator returns. See docs/administer/devices.md.",
       "Example: sudo countersign ring join --site fra --plan HASH --table 192.0.2.7:7400",
       "Example: countersign ring join --plan HASH --seat amber --table 192.0.2.7:7400",
       "Example: countersign ring join --device garnet --address host7.example.org:7100",
+      "Example: sudo countersign ring join --site fra2 --address fra2.example.org",
       "Example: countersign ring join garnet.welcome --fingerprint HEX",
       "Exit codes: 0 the participant is installed; 1 usage or local error; 2 a check between hosts failed; 3 a person stopped"
           + " the ceremony; 6 a participant violated the protocol and is named, or the welcome file is damaged or"
@@ -109,7 +110,7 @@ public final class JoinCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description =
           "In place of --seat: check this host and its links to the others, act as all its nodes,"
-              + " and start them. On the first of a site's two hosts, give SITE-server.")
+              + " and start them. On the first of a site's two hosts, give SITE-server. With --address: a new site of a running ring, with a coordinator if --database-url is given.")
   private String site = "";
 
   @Option(
@@ -141,13 +142,13 @@ public final class JoinCommand implements Callable<Integer> {
     FastPrimitives.install();
     boolean ceremony = hash.isPresent() || !names.isEmpty() || !table.isEmpty();
     if (!ceremony && (device.isAsked() || (file.isPresent() && DeviceJoin.isWelcome(file.get())))) {
-      return device.run(place, file, made);
+      return device.run(serviceUser(), place, file, site, database, made);
     }
     if (names.isEmpty() == site.isEmpty() || table.isEmpty() || device.isAsked()) {
       throw new CommandLine.ParameterException(
           spec.commandLine(),
           "for a ceremony, give --seat and --table, or --site and --table; or else, for a new device of a running ring,"
-              + " --device and --address, or its welcome file");
+              + " --device or --site with --address, or its welcome file");
     }
     if (file.isPresent() == hash.isPresent()) {
       throw new CommandFailure(

@@ -38,7 +38,7 @@ public final class AddDeviceCommand implements Callable<Integer> {
       paramLabel = "NAME",
       arity = "1..*",
       description =
-          "The new devices: names in a local ring, or else the files that 'countersign ring join --device' wrote.")
+          "The new devices: names in a local ring, or else the files that 'countersign ring join --device' or '--site' wrote.")
   private List<String> named = List.of();
 
   @Option(

@@ -38,7 +38,7 @@ public final class ReplaceDeviceCommand implements Callable<Integer> {
       required = true,
       paramLabel = "NEW",
       description =
-          "The new device: a name in a local ring, or else the file that 'countersign ring join --device' wrote.")
+          "The new device: a name in a local ring, or else the file that 'countersign ring join --device' or '--site' wrote.")
   private String typed = "";
 
   @Option(names = "--revoke-now", description = RemoveDeviceCommand.REVOKE_NOW)

@@ -1,25 +1,33 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.host.NodeSettings;
 import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.join.Installation;
 import io.countersign.admin.internal.join.Welcome;
 import io.countersign.admin.internal.party.DeviceRequest;
 import io.countersign.admin.internal.party.JoiningDevice;
 import io.countersign.admin.internal.party.Newcomer;
+import io.countersign.admin.internal.site.LaterHost;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The two steps of {@code countersign ring join} on the machine of a device for a running ring. */
+/**
+ * The two steps of {@code countersign ring join} for a device or site that joins a running ring.
+ */
 public final class DeviceJoin {
   @Option(
       names = "--device",
@@ -30,7 +38,8 @@ public final class DeviceJoin {
   @Option(
       names = "--address",
       paramLabel = "HOST:PORT",
-      description = "With --device: where other nodes reach it.")
+      description =
+          "With --device: where other nodes reach it. With --site, for a running ring: this host, and the first of its ports unless they are the standard ones.")
   private String address = "";
 
   @Option(
@@ -48,7 +57,7 @@ public final class DeviceJoin {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "With --device: the join request (default: NAME.join).")
+      description = "With --address: the join request (default: NAME.join).")
   private String output = "";
 
   @Option(
@@ -72,58 +81,131 @@ public final class DeviceJoin {
   }
 
   /**
-   * Writes the join request, or installs the device from a welcome file.
+   * Writes the join request, or installs the nodes from a welcome file.
    *
+   * @param site the name of a new site, or empty
    * @param made the directory of a manufacturer's key and certificates
    * @return the exit code
    */
-  public int run(HomeOptions options, Optional<Path> welcome, Optional<Path> made)
+  public int run(
+      ServiceUser service,
+      HomeOptions options,
+      Optional<Path> welcome,
+      String site,
+      DatabaseAccess database,
+      Optional<Path> made)
       throws IOException, InterruptedException {
-    if (welcome.isPresent() && !isFirstStep() && made.isEmpty()) {
-      return new InstallCommand(options, welcome.get(), fingerprint).call();
+    if (welcome.isPresent() && !isFirstStep() && site.isEmpty() && made.isEmpty()) {
+      return install(service, options, welcome.get(), database.settings());
     }
-    if (welcome.isPresent() || !fingerprint.isEmpty() || name.isEmpty() || address.isEmpty()) {
+    boolean named =
+        site.isEmpty() ? !name.isEmpty() && !database.isGiven() : (name + beats + server).isEmpty();
+    if (welcome.isPresent() || !fingerprint.isEmpty() || !named || address.isEmpty()) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "a device joins in two steps: first 'countersign ring join --device NAME --address HOST:PORT',"
-              + " later 'countersign ring join NAME.welcome --fingerprint HEX'");
+          "a device or site joins in two steps: first 'countersign ring join --device NAME --address HOST:PORT'"
+              + " or 'countersign ring join --site NAME --address HOST', later 'countersign ring join NAME.welcome --fingerprint HEX'");
     }
-    request(options, made);
+    if (!site.isEmpty()) {
+      return requestSite(service, options, site, database.settings(), made);
+    }
+    Path home = RingHome.requireOwn(options.home());
+    JoiningDevice joining = new JoiningDevice(home, name, address, beats, server);
+    OutputFile file = file(options, name, joining.device());
+    report(options, file, joining.request(made));
+    Console.say(
+        "the keys of %s are in %s. Give %s to an administrator, for 'countersign device add' or 'device replace', and read these words to them; then run 'countersign ring join %s.welcome --fingerprint HEX' with the file that you get"
+            .formatted(name, joining.device().keys(), file, name));
     return ExitCode.DONE.code();
   }
 
-  private void request(HomeOptions options, Optional<Path> made)
+  private int requestSite(
+      ServiceUser service,
+      HomeOptions options,
+      String site,
+      NodeSettings settings,
+      Optional<Path> made)
       throws IOException, InterruptedException {
-    Path home = RingHome.requireOwn(options.home());
-    JoiningDevice joining = new JoiningDevice(home, name, address, beats, server);
-    Newcomer device = joining.device();
+    Path home = ServiceUser.home(options);
+    OutputFile file = file(options, site, Newcomer.of(home, site));
+    Octets encoded;
+    if (ServiceUser.isNeededFor(home)) {
+      StringBuilder text = new StringBuilder();
+      int exit =
+          service.repeat(
+              Map.of("--output", OutputFile.STANDARD_OUTPUT, "--format", "text"),
+              InputStream.nullInputStream(),
+              text::append);
+      if (exit != ExitCode.DONE.code()) {
+        return exit;
+      }
+      encoded = Octets.of(text.toString().getBytes(StandardCharsets.UTF_8));
+    } else {
+      encoded =
+          new LaterHost(RingHome.requireOwn(home), settings)
+              .request(site, address, made, Console::say);
+    }
+    if (ServiceUser.worksForRoot()) {
+      file.write(encoded);
+      return ExitCode.DONE.code();
+    }
+    report(options, file, encoded);
+    Console.say(
+        "Give %1$s to an administrator, for 'countersign device replace OLD --with %1$s' or 'countersign device add %1$s', and read these words to them. Then run 'sudo countersign ring join %2$s.welcome --fingerprint HEX' here with the file that you get%3$s"
+            .formatted(
+                file, site, settings.url().isEmpty() ? "" : ", and the same --database options"));
+    return ExitCode.DONE.code();
+  }
+
+  private OutputFile file(HomeOptions options, String stem, Newcomer device) {
     OutputFile file =
         OutputFile.of(
-                output.isEmpty() ? OutputFile.derived(name + ".join") : output,
+                output.isEmpty() ? OutputFile.derived(stem + ".join") : output,
                 OutputFile.Existing.KEEP,
                 List.of())
             .apartFromJson(options.json());
     file.requireReplaceable(start -> device.exists() && DeviceRequest.begins(start));
-    Octets encoded = joining.request(made);
-    file.write(encoded, DeviceRequest::begins);
+    return file;
+  }
 
-    String words = DeviceRequest.decode(encoded.toByteArray()).words();
+  private static void report(HomeOptions options, OutputFile file, Octets encoded)
+      throws InterruptedException {
+    DeviceRequest request = DeviceRequest.decode(encoded.toByteArray());
+    file.write(encoded, DeviceRequest::begins);
     if (options.json()) {
       Console.json(
           Map.of(
               "name",
-              name,
+              request.name(),
               "role",
               Role.DEVICE.label(),
               "output",
               file.toString(),
               "words",
-              words));
+              request.words()));
     } else {
-      Console.report(file, words);
+      Console.report(file, request.words());
     }
-    Console.say(
-        "the keys of %s are in %s. Give %s to an administrator, for 'countersign device add' or 'replace-device', and read these words to them; then run 'countersign ring join %s.welcome --fingerprint HEX' with the file that you get"
-            .formatted(name, device.keys(), file, name));
+  }
+
+  private int install(ServiceUser service, HomeOptions options, Path file, NodeSettings settings)
+      throws IOException, InterruptedException {
+    Ring ring = Welcome.read(file).ring();
+    Path home =
+        Installation.concerns(options.home(), ring) ? options.home() : ServiceUser.home(options);
+    LaterHost host = new LaterHost(home, settings);
+    if (ServiceUser.isNeededFor(home)) {
+      int exit = service.repeat(Map.of(), InputStream.nullInputStream(), Console::print);
+      if (exit != ExitCode.DONE.code()) {
+        return exit;
+      }
+    } else {
+      host.requireFit(ring);
+      Installation.Result result =
+          new Installation(file, fingerprint, Map.of(), settings).applyTo(home, Console::say);
+      InstallCommand.report(result, host.nodes(ring), options.json());
+    }
+    ServiceUser.start(home, ring.name(), host.nodes(ring));
+    return ExitCode.DONE.code();
   }
 }

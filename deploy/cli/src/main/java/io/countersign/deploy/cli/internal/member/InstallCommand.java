@@ -69,15 +69,6 @@ public final class InstallCommand implements Callable<Integer> {
   @SuppressWarnings("unused")
   private boolean nonInteractive;
 
-  public InstallCommand() {}
-
-  /** Prepares the second step of {@code countersign ring join}. */
-  InstallCommand(HomeOptions options, Path file, String fingerprint) {
-    this.options = options;
-    this.file = file;
-    this.fingerprint = fingerprint;
-  }
-
   @Override
   public Integer call() throws IOException {
     Installation installation = new Installation(file, fingerprint, apis, settings.settings());
@@ -85,10 +76,20 @@ public final class InstallCommand implements Callable<Integer> {
         interim.isPresent()
             ? installation.applyWithInterim(interim.get(), words, options.home(), Console::say)
             : installation.applyTo(options.home(), Console::say);
+    report(result, List.of(), options.json());
+    return ExitCode.DONE.code();
+  }
+
+  /**
+   * @param started the nodes of which the caller says how they start
+   */
+  static void report(Installation.Result result, List<String> started, boolean json) {
     Ring ring = result.ring();
     Map<String, String> installed = result.installed();
     List<String> updated = result.updated();
-    installed.forEach(
+    Map<String, String> waiting = new LinkedHashMap<>(installed);
+    waiting.keySet().removeAll(started);
+    waiting.forEach(
         (name, place) ->
             Console.say(
                 ring.party(name).orElseThrow().role() == Role.REQUESTER
@@ -102,7 +103,7 @@ public final class InstallCommand implements Callable<Integer> {
     } else if (installed.isEmpty()) {
       Console.say("nothing was changed: the members here already have record " + ring.sequence());
     }
-    if (options.json()) {
+    if (json) {
       Console.json(
           Map.of(
               "ring",
@@ -114,6 +115,5 @@ public final class InstallCommand implements Callable<Integer> {
               "updated",
               updated));
     }
-    return ExitCode.DONE.code();
   }
 }

@@ -1,0 +1,167 @@
+package io.countersign.admin.internal.site;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.device.HolderSettings;
+import io.countersign.admin.internal.device.NewDevice;
+import io.countersign.admin.internal.device.Order;
+import io.countersign.admin.internal.host.NodeSettings;
+import io.countersign.admin.internal.join.Installation;
+import io.countersign.admin.internal.join.Welcome;
+import io.countersign.admin.internal.party.DeviceRequest;
+import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.admin.internal.party.JoiningDevice;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.internal.Site;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.RingSites;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LaterHostTest {
+  private static final TestRing MADE = TestRing.of(2, 3);
+
+  @TempDir private Path home;
+  @TempDir private Path elsewhere;
+  private final Ring ring = MADE.freshRing();
+  private final List<String> records = new ArrayList<>(List.of(MADE.text()));
+
+  private void sign(RingChange change) {
+    records.add(new TestPeople(MADE).take(ring, change));
+  }
+
+  private static NewDevice read(Octets file) {
+    DeviceRequest request = DeviceRequest.decode(file.toByteArray());
+    return new NewDevice(
+        request.name(),
+        request.nodes().stream().map(JoinRequest::party).toList(),
+        request.device().api(),
+        List.of(),
+        List.of());
+  }
+
+  private NewDevice site(Path at, String name, String host, boolean coordinator)
+      throws IOException {
+    List<Plan.Seat> seats = Site.parse(name, host, coordinator).seats();
+    return read(
+        new JoiningDevice(at, name, seats.get(0).address(), seats.get(0).door(), "")
+            .request(Optional.empty(), seats.subList(1, seats.size())));
+  }
+
+  /** Gives the ring the sites fra and ams. */
+  private void begin(int need, boolean coordinators) throws IOException {
+    RingChange change = RingChange.of(ring);
+    HeartbeatPolicy policy =
+        new HeartbeatPolicy(
+            need, List.of("fra-pulse", "ams-pulse"), Duration.ofMinutes(1), HeartbeatPolicy.NEVER);
+    for (String name : List.of("fra", "ams")) {
+      site(elsewhere, name, name + ".example", coordinators).parties().forEach(change::put);
+      change.guard(GuardPolicy.of(name, policy));
+    }
+    sign(change);
+  }
+
+  private List<String> join(NewDevice site, Optional<String> replaced) {
+    Order order = new Order(ring, HolderSettings.DEFAULT).register(site, "fra");
+    replaced.ifPresent(old -> order.dismiss(List.of(old), true, List.of()));
+    List<String> warnings = order.swapSites(replaced);
+    sign(order.change());
+    return warnings;
+  }
+
+  private List<String> sources(String device) {
+    return ring.guard(device).orElseThrow().sources();
+  }
+
+  @Test
+  void aSiteTakesAnothersPlaceInOneRecordAndIsInstalledComplete() throws IOException {
+    begin(1, false);
+    assertThat(join(site(home, "fra2", "203.0.113.7", false), Optional.of("fra"))).isEmpty();
+
+    assertThat(RingSites.names(ring)).containsExactly("ams", "fra2");
+    assertThat(RingSites.nodes(ring, "fra")).isEmpty();
+    assertThat(sources("ams")).containsExactly("ams-pulse", "fra2-pulse");
+    assertThat(sources("fra2")).isEqualTo(sources("ams"));
+    assertThat(RingSites.guardAddress(ring, "fra2")).contains("203.0.113.7:7101");
+
+    Welcome welcome = new Welcome(1, Welcome.TYPE, records, Map.of(), Map.of());
+    Path file = Files.write(elsewhere.resolve("fra2.welcome"), welcome.encoded().toByteArray());
+    new Installation(file, ring.genesis().hex(), Map.of(), NodeSettings.NONE)
+        .applyTo(home, Listener.SILENT);
+    assertThat(new LaterHost(home, NodeSettings.NONE).nodes(ring))
+        .containsExactly("fra2", "fra2-pulse");
+    NodeConfig source =
+        NodeConfigReader.read(RingFolder.of(home, ring.name()).node("fra2-pulse").config());
+    assertThat(source.bind().listen()).hasToString("0.0.0.0:7102");
+    assertThat(((NodeConfig.HeartbeatPart) source.part()).targets())
+        .extracting(target -> target.address().toString())
+        .contains("ams.example:7101", "203.0.113.7:7101");
+  }
+
+  @Test
+  void anAddedSiteIsOneMoreSource() throws IOException {
+    begin(2, false);
+    assertThat(join(site(home, "par", "par.example", false), Optional.empty())).isEmpty();
+    for (String device : List.of("fra", "ams", "par")) {
+      assertThat(sources(device)).containsExactly("fra-pulse", "ams-pulse", "par-pulse");
+      assertThat(ring.guard(device).orElseThrow().need()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void oneOfThreeCoordinatorsIsReplacedWithItsSite() throws IOException {
+    begin(2, true);
+    assertThatThrownBy(() -> join(site(home, "fra2", "fra2.example", false), Optional.of("fra")))
+        .hasMessageContaining("fra-coordinator must be replaced too");
+
+    assertThat(join(site(home, "fra2", "fra2.example", true), Optional.of("fra")))
+        .anyMatch(warning -> warning.contains("too few heartbeats"));
+    assertThat(ring.inForce(Role.COORDINATOR))
+        .extracting(Ring.Party::name)
+        .containsExactly(TestRing.COORDINATOR, "ams-coordinator", "fra2-coordinator");
+    assertThatThrownBy(() -> new LaterHost(home, NodeSettings.NONE).requireFit(ring))
+        .hasMessageContaining("--database-url");
+  }
+
+  @Test
+  void aSiteBringsNoSecondCoordinator() throws IOException {
+    begin(1, false);
+    assertThatThrownBy(() -> join(site(home, "par", "par.example", true), Optional.empty()))
+        .hasMessageContaining("without the --database options");
+  }
+
+  @Test
+  void aPortInUseIsFoundBeforeAnyKeyIsMade() throws IOException {
+    String address = "127.0.0.1:" + SitePlans.block();
+    LaterHost host = new LaterHost(home, NodeSettings.NONE);
+    Port guard = Port.second(Site.parse("par", address, false).seats().get(0));
+    ProbePorts taken = ProbePorts.bind(List.of(guard));
+    try (taken) {
+      assertThatThrownBy(() -> host.request("par", address, Optional.empty(), Listener.SILENT))
+          .hasMessageContaining("cannot bind " + guard);
+    }
+    assertThat(home).isEmptyDirectory();
+    assertThat(read(host.request("par", address, Optional.empty(), Listener.SILENT)))
+        .isEqualTo(read(host.request("par", address, Optional.empty(), Listener.SILENT)));
+  }
+}
