@@ -97,6 +97,8 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
             enabled = on
             transport = tls-tcp
             untrusted-mode = on
+            # The default of 3 s ends a node that starts on a busy machine.
+            bind.bind-timeout = 60 s
             trusted-selection-paths = [
               "/system/cluster/core/daemon"
               "/system/cluster/heartbeatReceiver"
