@@ -3,27 +3,18 @@
 # VERBOSE=1 shows all output, for updating the page.
 #
 # In a "console" block, a line that starts with "$ " is a command, and each line after it must occur in that command's output.
-# There "..." stands for any text, and ids, times and durations may differ. A command must exit with 0, unless "echo $?" follows it.
+# A command must exit with 0, unless "echo $?" follows it.
 # shellcheck source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=page.sh
+. "$(dirname "$0")/page.sh"
 
 countersign=$(realpath "${CS:-$countersign}")
 PATH="$(dirname "$countersign"):$PATH"
 unset COUNTERSIGN_RING COUNTERSIGN_CARD COUNTERSIGN_CONNECTION
 mkdir "$work/tutorial"
-mapfile -t lines < <(awk '/^```/ { inside = ($0 == "```console"); next } inside' "$root/deploy/docs/start/tutorial.md")
+mapfile -t lines < <(console_lines "$root/deploy/docs/start/tutorial.md")
 cd "$work/tutorial"
-
-normalize() {
-  sed -E 's/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z/TIME/g; s/[0-9a-f]{16,}/ID/g; s/[0-9][0-9.]* ?m?s\b/DURATION/g; s/[[:space:]]+/ /g; s/^ //; s/ $//'
-}
-
-# printed LINE: succeeds if a line of the last command's output matches.
-printed() {
-  local pattern
-  pattern=$(normalize <<<"$1" | sed -E 's/[][\.^$*+?(){}|]/\\&/g; s/ ?(\\\.){3} ?/.*/g')
-  normalize <"$work/output" | has_line -xE -- "$pattern"
-}
 
 status=0 commands=0 missing=0
 for index in "${!lines[@]}"; do
@@ -38,7 +29,7 @@ for index in "${!lines[@]}"; do
     next=$(printf '%s\n' "${lines[@]:index+1}" | awk '/^\$ / && !seen++')
     [ "$status" -eq 0 ] || [ "$next" = '$ echo $?' ] || fail "exit $status: $(cat "$work/output")"
   elif [ -n "$line" ] && [ "$line" != ... ]; then
-    if ! printed "$line"; then
+    if ! printed "$line" "$work/output"; then
       missing=$((missing + 1))
       say "NOT PRINTED: $line"
       cat "$work/output"
