@@ -45,7 +45,7 @@ signs_later() {
     trap "\"$2\" down 2>\"$1/down\"" EXIT
     "$2" up 2>"$1/up"
     "$2" sign "$1/file" --force --wait 2m >/dev/null 2>"$1/sign"
-    "$2" status >"$1/status"
+    "$2" status --all >"$1/status"
   ' later "$work" "$countersign" "$faketime" "$1" || fail "$(cat "$work/up" "$work/sign" 2>&1)"
   openssl dgst -sha256 -verify "$work/main.pem" -signature "$work/file.sig" "$work/file" >/dev/null || fail "the signature is wrong"
   shares | cmp -s - "$work/shares" || fail "the shares have changed"

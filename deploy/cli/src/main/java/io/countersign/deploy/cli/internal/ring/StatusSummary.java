@@ -34,6 +34,7 @@ final class StatusSummary {
     lines.add(row("approvers", approvers(status)));
     lines.addAll(rows("keys", keys(found)));
     lines.add(row("backups", backups(found)));
+    lines.addAll(rows("alarms", alarms(status)));
     lines.addAll(rows("requests", requests(status)));
     return lines;
   }
@@ -118,6 +119,21 @@ final class StatusSummary {
             copy ->
                 copy.party()
                     + (copy.kind().equals(Custody.Copy.BACKUP) ? "" : " (" + copy.kind() + ")"));
+  }
+
+  /** Notices are routine, and some stand for a finding. */
+  private static List<String> alarms(StatusView status) {
+    String raised =
+        grouped(
+            status.devices().stream()
+                .flatMap(
+                    device ->
+                        device.alarms().stream()
+                            .filter(alarm -> !alarm.severity().equals("notice"))
+                            .map(alarm -> Map.entry(alarm.event(), device.name()))),
+            Map.Entry::getKey,
+            Map.Entry::getValue);
+    return raised.isEmpty() ? List.of() : List.of(raised);
   }
 
   private static List<String> requests(StatusView status) {
