@@ -18,7 +18,7 @@ public final class RetiredLinkKeys {
 
   public static Services.Engine entry(String domain, String fingerprint) {
     return new Services.Engine(
-        "link-" + fingerprint.substring(0, 16),
+        "link-" + fingerprint.substring(0, Math.min(16, fingerprint.length())),
         domain,
         Services.Engine.SOFTWARE,
         fingerprint,
