@@ -51,7 +51,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "join",
     description = {
-      "Take part in a ceremony, or join a running ring as a device or site.",
+      "Take part in a ceremony, or join a ring as a device or site.",
       "In a ceremony, the command generates the participant's keys here, shows the roster's fingerprint for"
           + " confirmation, and runs until the ring is created. After an interruption, run the"
           + " same command to resume.",
