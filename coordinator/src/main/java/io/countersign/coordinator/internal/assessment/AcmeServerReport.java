@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.assessment;
 
 /**
- * What an ACME server tells the coordinator, so that every machine can judge its certificate.
+ * An ACME server's report to the coordinator, so that every machine can judge its certificate.
  *
  * @param tlsUntil the end of its own TLS certificate, in seconds since 1970
  * @param selfSigned true if it makes and renews that certificate itself

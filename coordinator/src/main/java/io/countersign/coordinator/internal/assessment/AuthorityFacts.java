@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.TBSCertList;
 
 /**
- * What is known of a ring's X.509 and OpenSSH authorities.
+ * The known state of a ring's X.509 and OpenSSH authorities.
  *
  * @param databaseFails true if the coordinator knows that it cannot read the CA database
  */
@@ -58,7 +58,7 @@ public record AuthorityFacts(List<Authority> authorities, boolean databaseFails)
     }
   }
 
-  /** What the record says about a key. */
+  /** A key's settings in the record. */
   public record Terms(
       String key,
       List<String> purposes,
@@ -86,7 +86,7 @@ public record AuthorityFacts(List<Authority> authorities, boolean databaseFails)
     }
   }
 
-  /** What the CA database has for a key. */
+  /** A key's entries in the CA database. */
   public record Stored(Optional<Chain> chain, Optional<Crl> crl) {}
 
   /**

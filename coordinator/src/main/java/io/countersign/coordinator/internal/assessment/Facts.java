@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an assessment is made from.
+ * The input of an assessment.
  *
  * @param ring a snapshot
  * @param reports empty if no coordinator answers
@@ -34,7 +34,7 @@ public record Facts(
   }
 
   /**
-   * What the coordinator knows of the nodes.
+   * The coordinator's view of the nodes.
    *
    * @param orders the pending resharings
    * @param promised the devices that gave a partial signature for a next record
