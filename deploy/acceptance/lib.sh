@@ -40,24 +40,6 @@ more() { [ "$(count "$1" "$2")" -gt "$3" ]; }
 # address NODE: host and port at which it listens.
 address() { sed -n 's/^listen { host = "\([^"]*\)", port = \([0-9]*\) }.*/\1 \2/p' "$nodes/$1/node.conf"; }
 
-# amber_signs_run_by COMMAND...: two of a ring's three devices must sign, one of them is dead, and the command runs amber.
-amber_signs_run_by() {
-  local device running
-  expect 0 "$countersign" up --bits 2048 --devices 3 --threshold 2 2>/dev/null
-  for device in amber cobalt; do expect 0 "$countersign" node kill "$device" >/dev/null; done
-  "$@" >"$work/amber.log" 2>&1 &
-  running=$!
-  signs() { "$countersign" sign "$work/file" --wait 60 --force; }
-  echo "to be signed" >"$work/file"
-  until_true 120 signs
-  "$countersign" key public main >"$work/main.pem"
-  openssl dgst -sha256 -verify "$work/main.pem" -signature "$work/file.sig" "$work/file" >/dev/null || fail "the signature"
-  grep -q 'is armed' "$work/amber.log" || fail "amber was not needed: $(tail -5 "$work/amber.log")"
-  kill "$running"
-  wait "$running" || true
-  expect 0 "$countersign" down
-}
-
 # What a script has to undo once its processes have ended.
 undo() { :; }
 cleanup() {

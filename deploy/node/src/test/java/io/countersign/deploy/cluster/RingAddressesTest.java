@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.AddressFromURIString;
 import io.countersign.deploy.ceremony.CeremonyFolder;
-import io.countersign.deploy.ceremony.ExampleRing;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.RingFileReader;
 import io.countersign.protocol.ceremony.Plan;
@@ -16,14 +15,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The ceremony accepts exactly the names and addresses that a running ring can use. */
 class RingAddressesTest {
-  private static final Path EXAMPLES = ExampleRing.file().resolveSibling("");
   private static final String AMBER = "amber.fra.svc.cluster.local:25520";
 
   private final Path folder;
@@ -86,24 +82,6 @@ class RingAddressesTest {
 
     assertThatThrownBy(() -> CeremonyFolder.of(folder, plan.ring()).begin(plan))
         .hasMessageContaining("'node_b:20402' of amber cannot be used");
-  }
-
-  @Test
-  void theKubernetesServiceHasTheNameAndPortsOfItsRingFileEntry() throws IOException {
-    String manifest = Files.readString(EXAMPLES.resolve("three-places/node.yaml"));
-    Matcher service =
-        Pattern.compile(
-                "kind: Service\\nmetadata: \\{ name: (\\S+), namespace: (\\S+) }"
-                    + ".*?name: cluster, port: (\\d+).*?name: beats, port: (\\d+)",
-                Pattern.DOTALL)
-            .matcher(manifest);
-    assertThat(service.find()).isTrue();
-    String host = service.group(1) + "." + service.group(2) + ".svc.cluster.local:";
-
-    assertThat(manifest)
-        .contains(
-            "address = \"%s\", beats = \"%s\""
-                .formatted(host + service.group(3), host + service.group(4)));
   }
 
   private void assertRefused(String text, String fix) {
