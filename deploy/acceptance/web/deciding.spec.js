@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { ada, canApprove, choose, node, open, page, ring, sees, visit } from './mock-page.js';
 import { altered, sha256 } from './mock-ring.js';
-import { axe, decide, press } from './people.js';
+import { axe, decide, openRequest, press } from './people.js';
 
 const NOTE = 'Release 2.4, with the fix for <b>large</b> uploads';
 const COMMIT = sha256('commit').slice(0, 40);
@@ -69,6 +69,21 @@ test('a colleague’s refusal is on a phone’s first screen and in the dialog, 
     await page.locator('dialog').waitFor({ state: 'detached' });
   }
   assert.deepEqual(ring.received, []);
+});
+
+test('a call that is not delivered is repeated, and so is the verification of a row', async () => {
+  const asked = release();
+  await page.route('**/api/host/*', (route) => route.fulfill({ status: 502 }), { times: 1 });
+  await open(asked);
+  assert.ok(await canApprove());
+
+  const { answer } = ring;
+  let failures = 1;
+  ring.answer = (target, posted) => (target === `/v1/inbox/${asked.id}` && failures-- > 0
+    ? { status: 503, code: 'timeout', detail: 'the coordinator is busy' }
+    : answer.call(ring, target, posted));
+  await openRequest(ada, 'SHA256SUMS').finally(() => (ring.answer = answer));
+  assert.ok(failures < 0);
 });
 
 test('Approve says what it will do', async () => {

@@ -123,7 +123,9 @@ export async function signIn(person, url) {
 export async function openRequest({ page }, text, look = () => {}) {
   await page.getByRole('navigation').getByRole('link', { name: 'Inbox' }).click();
   const row = page.locator('.requests').getByRole('link', { name: text }).filter({ has: page.getByRole('img', { name: 'Verified', exact: true }) });
-  await row.waitFor();
+  await row.waitFor().catch(async (cause) => {
+    throw new Error(`the inbox has no verified ${text}: ${JSON.stringify(await page.locator('main').ariaSnapshot())}`, { cause });
+  });
   await look();
   await row.click();
   await page.getByRole('heading', { name: 'Your decision' }).waitFor();

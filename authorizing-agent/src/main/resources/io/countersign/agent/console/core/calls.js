@@ -11,7 +11,8 @@ import { signJws } from './jws.js';
 /** @typedef {{method: string, target: string, call?: string, body?: Uint8Array, signal?: AbortSignal}} Message */
 /** @typedef {(to: Party, message: Message) => Promise<{status: number, body: Uint8Array}>} Send */
 
-const TRY_NEXT = ['unreachable', 'relay', 'altered', 'standby', 'timeout', 'journal-unwritable'];
+const NOT_DELIVERED = ['unreachable', 'relay'];
+const TRY_NEXT = [...NOT_DELIVERED, 'altered', 'standby', 'timeout', 'journal-unwritable'];
 const FAILOVER_MS = 15_000;
 /** A challenge is valid for at least a minute. */
 const CHALLENGE_MS = 30_000;
@@ -83,6 +84,8 @@ export class Calls {
           this.#challenge = null;
           continue;
         }
+        // A server may close a connection that was kept open just as the next call goes out.
+        if (all.length === 1 && tries === 1 && NOT_DELIVERED.includes(e.code)) continue;
         if (all.length === 1 || !TRY_NEXT.includes(e.code) || (tries >= all.length && Date.now() > end)) throw e;
         this.#current = index + 1;
         if (tries % all.length === 0) await pause(500, signal);

@@ -1,6 +1,7 @@
 // The approver's open requests. A row starts as the coordinator's claim, and is verified once it is on screen.
+import { pause } from '../core/calls.js';
 import { principals } from '../core/delegating.js';
-import { CheckFailed, NotAllowed } from '../core/errors.js';
+import { CallFailed, CheckFailed, NotAllowed } from '../core/errors.js';
 import { isOwn, serves } from '../core/rights.js';
 import { announce, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { arrange, keepingFocus } from '../ui/list.js';
@@ -18,6 +19,7 @@ import { rehearsalNotice } from './rehearsal.js';
  */
 
 const PAGE = 50;
+const RETRY_MS = 3000;
 /** A larger plain document is not fetched for its headline. */
 const LARGEST_DOCUMENT = 16 << 10;
 const SIGNED_FIELDS = /** @type {const} */ (['name', 'key', 'requester', 'digest', 'size', 'notAfter']);
@@ -59,6 +61,7 @@ export async function inboxPage({ session, signal }) {
       row.check = SIGNED_FIELDS.every((name) => request[name] === row.view[name]) ? 'verified' : 'failed';
     } catch (error) {
       if (error instanceof CheckFailed && !(error instanceof NotAllowed)) row.check = 'failed';
+      else if (error instanceof CallFailed) pause(RETRY_MS, signal).then(() => signal.aborted || watch(row.item));
     }
     drawRow(row, me, seatOf(row.view));
   }
