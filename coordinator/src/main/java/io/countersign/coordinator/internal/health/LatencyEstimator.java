@@ -42,6 +42,12 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
   /** A signature takes about six replies, so about one request in ten may hedge. */
   private static final double CREDIT_PER_ANSWER = 1.0 / 64;
 
+  /**
+   * TCP resends a lost packet after one round trip and about this long. Waiting for that is quicker
+   * than a new attempt.
+   */
+  private static final int RESEND_MILLIS = 250;
+
   private static final int DEVIATIONS = 4;
   private static final int TIMES = 2;
   private static final double MEAN_GAIN = 1.0 / 8;
@@ -101,7 +107,8 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
     if (pace == null || pace.answers() < ENOUGH) {
       return Optional.empty();
     }
-    long millis = Math.round(TIMES * (pace.mean() + DEVIATIONS * pace.deviation()));
+    double usually = TIMES * (pace.mean() + DEVIATIONS * pace.deviation());
+    long millis = Math.round(Math.max(usually, TIMES * pace.mean() + RESEND_MILLIS));
     return Optional.of(millis < LEAST.toMillis() ? LEAST : Duration.ofMillis(millis));
   }
 

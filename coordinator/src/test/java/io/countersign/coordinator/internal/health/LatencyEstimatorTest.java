@@ -39,6 +39,14 @@ class LatencyEstimatorTest {
   }
 
   @Test
+  void oneLostPacketDoesNotMakeADistantDeviceSlow() {
+    answers("amber", 100);
+
+    assertThat(latencies.slowThreshold(new Kind("amber", "main", "Voting")))
+        .contains(Duration.ofMillis(450));
+  }
+
+  @Test
   void aRingThatIsSlowAsAWholeAvoidsNobody() {
     answers("amber", 900);
     answers("basalt", 1_500);
