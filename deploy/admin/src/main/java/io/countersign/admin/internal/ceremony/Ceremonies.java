@@ -13,9 +13,13 @@ import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Plan;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The ceremonies in a home directory. */
 public record Ceremonies(Path home, Clock clock, Listener listener) {
@@ -67,6 +71,21 @@ public record Ceremonies(Path home, Clock clock, Listener listener) {
             new LocalCeremony(home, plan, person.open(), listener::progress, clock)) {
       administrator.signer().ifPresent(ceremony::administeredBy);
       CeremonyFailure.requireNone(ceremony.run(apart));
+    }
+  }
+
+  /** Returns the name of the ring whose ceremony has begun here, if there is exactly one. */
+  public static Optional<String> onlyBegun(Path home) throws IOException {
+    try (Stream<Path> entries = Files.list(home.resolve("rings"))) {
+      List<String> rings =
+          entries
+              .map(entry -> entry.getFileName().toString())
+              .filter(name -> name.matches("\\.[^.]+\\.ceremony"))
+              .map(name -> name.substring(1, name.lastIndexOf('.')))
+              .toList();
+      return rings.size() == 1 ? Optional.of(rings.get(0)) : Optional.empty();
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
     }
   }
 

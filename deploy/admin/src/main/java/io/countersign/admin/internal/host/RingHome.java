@@ -45,8 +45,8 @@ public record RingHome(Path home, String ring, Listener listener) {
               + ring()
               + " in "
               + home()
-              + ": create and start it with countersign up"
-              + (others.isEmpty() ? "" : ", or name one of " + others + " with --ring"));
+              + (others.isEmpty() ? ": " : ": name one of " + others + " with --ring, or ")
+              + "create and start it with countersign up");
     }
     return folder;
   }

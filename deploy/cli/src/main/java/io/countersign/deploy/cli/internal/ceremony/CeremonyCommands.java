@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
-import io.countersign.admin.internal.ceremony.Ceremonies;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.DealingProcess;
 import io.countersign.deploy.ceremony.PlanFile;
@@ -73,7 +72,7 @@ public final class CeremonyCommands {
       description = "Show a ceremony's progress and whom it is waiting for.",
       mixinStandardHelpOptions = true)
   int status(@Mixin RingOptions options) throws IOException {
-    CeremonyFolder folder = Ceremonies.begun(options.home(), options.ring());
+    CeremonyFolder folder = options.ceremony();
     TranscriptCheck.Report report =
         TranscriptFile.read(folder.transcript(), /* whole= */ false).check();
     if (options.json()) {
@@ -105,7 +104,7 @@ public final class CeremonyCommands {
                   "The reason, which is sent to all participants and kept in the transcript.")
           String reason)
       throws IOException, InterruptedException {
-    CeremonyFolder folder = Ceremonies.begun(options.home(), options.ring());
+    CeremonyFolder folder = options.ceremony();
     boolean ended = TableRun.abort(options.home(), folder, reason, Console::say, Clock.systemUTC());
     Console.say(
         ended
@@ -140,7 +139,7 @@ public final class CeremonyCommands {
     }
     StdinWatcher.haltAtEnd(input);
     SecretProcess.protect().forEach(warning -> Console.say("warning: " + warning));
-    CeremonyFolder folder = Ceremonies.begun(options.home(), options.ring());
+    CeremonyFolder folder = options.ceremony();
     Console.bytes(
         DealingProcess.run(
             folder.known().orElseThrow(),

@@ -1,13 +1,16 @@
 package io.countersign.deploy.cli.internal.options;
 
+import io.countersign.admin.internal.ceremony.Ceremonies;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.host.RingHome;
+import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -70,7 +73,7 @@ public final class RingOptions {
 
   /**
    * Chooses the {@linkplain RingHome#onlyRemote only ring} of a requester's machine, unless a ring
-   * was named. For commands that neither create nor change a ring.
+   * was named. Not for commands that create a ring.
    */
   public void defaultToOnlyRing() {
     if (ring == null) {
@@ -141,7 +144,16 @@ public final class RingOptions {
 
   /** Returns the ring's directory, and fails the command if this machine has no party of it. */
   public RingFolder existing() {
+    defaultToOnlyRing();
     return parties().existing();
+  }
+
+  /** Returns the directory of the named ring's ceremony, or of the only one under way. */
+  public CeremonyFolder ceremony() throws IOException {
+    if (ring == null) {
+      ring = Ceremonies.onlyBegun(home()).orElse(DEFAULT_RING);
+    }
+    return Ceremonies.begun(home(), ring());
   }
 
   /** Returns a node's directory, and fails the command if the ring has no such node here. */

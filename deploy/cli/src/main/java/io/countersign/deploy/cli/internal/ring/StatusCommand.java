@@ -39,7 +39,6 @@ public final class StatusCommand implements PlainCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    options.defaultToOnlyRing();
     RingFolder folder = NodeHost.requireRequester(options.existing());
     try (Session session = Session.open(folder)) {
       RingStatus found = RingStatus.read(session, folder, Console::say);

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.ceremony.Ceremonies;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,6 +35,21 @@ class OnlyRingTest {
     assertThat(options("--format=text").ring()).isEqualTo("team");
     assertThatThrownBy(() -> options("--ring=local").existing())
         .hasMessageContaining("name one of [team] with --ring");
+  }
+
+  @Test
+  void everyCommandThatNeedsARingFindsTheOnlyOne() {
+    assertThat(CommandLine.populateCommand(new RingOptions(), "--home=" + home).existing())
+        .isEqualTo(team);
+  }
+
+  @Test
+  void theOnlyCeremonyNeedsNoName() throws IOException {
+    Files.createDirectories(team.ceremony());
+    assertThat(Ceremonies.onlyBegun(home)).contains("team");
+
+    Files.createDirectories(RingFolder.of(home, "other").ceremony());
+    assertThat(Ceremonies.onlyBegun(home)).isEmpty();
   }
 
   @Test
