@@ -8,7 +8,6 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.event.MandateState;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.request.RequestInput;
-import io.countersign.coordinator.internal.request.Slots;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Grant;
@@ -99,7 +98,9 @@ public final class MandateRouter<M> {
     if (mandate != null
         && mandate.resolved().mandate().terms() instanceof Batch
         && notice.use().signature().isPresent()) {
-      tell(mandateId, Slots.signed(cover.slot()));
+      index
+          .running(mandateId)
+          .ifPresent(batch -> batch.tell(new RequestCommand.EntrySigned(cover.slot())));
     }
     return Behaviors.same();
   }

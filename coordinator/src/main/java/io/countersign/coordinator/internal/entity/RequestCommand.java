@@ -43,6 +43,12 @@ sealed interface RequestCommand {
   /** Asks this batch or grant to report its state, for a use that waits for it. */
   record Announce() implements RequestCommand {}
 
+  /** Tells this batch that an entry is signed. */
+  record EntrySigned(int slot) implements RequestCommand {}
+
+  /** Stores the entries of this batch that were signed since its last write. */
+  record StoreEntries() implements RequestCommand {}
+
   /** An input that needs no reply. */
   record Input(RequestInput input) implements RequestCommand {}
 

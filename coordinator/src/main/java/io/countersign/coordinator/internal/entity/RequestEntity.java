@@ -62,6 +62,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private final EffectRunner effects;
   private final CaGate authority;
   private final List<ActorRef<CoordinatorCommand.Reply>> submitting = new ArrayList<>();
+  private final List<Integer> signedEntries = new ArrayList<>();
   private @Nullable Unrecorded unrecorded;
   private long recordings;
   private boolean awaitsDelegations;
@@ -142,6 +143,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .onCommand(RequestCommand.CaChecked.class, this::onCaChecked)
         .onCommand(RequestCommand.AdmitUse.class, this::onAdmitUse)
         .onCommand(RequestCommand.Announce.class, this::onAnnounce)
+        .onCommand(RequestCommand.EntrySigned.class, this::onEntrySigned)
+        .onCommand(RequestCommand.StoreEntries.class, this::onStoreEntries)
         .onCommand(RequestCommand.Input.class, (s, m) -> take(s, m.input()))
         .onCommand(
             RequestCommand.Arrived.class,
@@ -376,6 +379,24 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       RequestState stored, RequestCommand.Announce message) {
     shown.announce(stored);
     return Effect().none();
+  }
+
+  /**
+   * The message to itself follows all that were stashed during the last write, so their entries
+   * share the next. One write for each would limit a batch to the journal's round trips.
+   */
+  private Effect<RequestEvent, RequestState> onEntrySigned(RequestCommand.EntrySigned message) {
+    signedEntries.add(message.slot());
+    context.getSelf().tell(new RequestCommand.StoreEntries());
+    return Effect().none();
+  }
+
+  private Effect<RequestEvent, RequestState> onStoreEntries(
+      RequestState stored, RequestCommand.StoreEntries message) {
+    RequestInput signed = new RequestInput.EntriesSigned(List.copyOf(signedEntries));
+    boolean none = signedEntries.isEmpty();
+    signedEntries.clear();
+    return none ? Effect().none() : take(stored, signed);
   }
 
   private Effect<RequestEvent, RequestState> onRetire(

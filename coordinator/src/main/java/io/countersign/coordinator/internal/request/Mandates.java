@@ -4,6 +4,7 @@ import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.evidence.SigningRequest;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The transitions of a batch or grant. It collects approvals as any request does, but is never sent
@@ -23,11 +24,16 @@ final class Mandates {
     }
   }
 
-  /** Stores a slot, unless it is known. A batch ends with its last entry. */
-  static void onSlotUsed(TransitionBuilder step, RequestInput.SlotUsed used) {
-    if (step.stored().mandate().slotOf(used.document()).isEmpty()) {
-      step.emit(new RequestEvent.SlotUsed(used.slot(), used.document(), step.seconds()));
+  /** Stores a slot, unless it is known. */
+  static void useSlot(TransitionBuilder step, int slot, String document) {
+    if (step.stored().mandate().slotOf(document).isEmpty()) {
+      step.emit(new RequestEvent.SlotUsed(slot, document, step.seconds()));
     }
+  }
+
+  /** A batch ends with its last entry. */
+  static void onEntriesSigned(TransitionBuilder step, List<Integer> slots) {
+    slots.forEach(slot -> useSlot(step, slot, Integer.toString(slot)));
     if (step.stored().isCompleteBatch()) {
       step.emit(new RequestEvent.Expired(step.seconds()));
     }

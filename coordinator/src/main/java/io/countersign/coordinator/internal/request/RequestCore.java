@@ -219,7 +219,9 @@ public final class RequestCore {
     } else if (input instanceof RequestInput.MandateSeen m) {
       Uses.onMandate(step, m.mandate());
     } else if (input instanceof RequestInput.SlotUsed m) {
-      Mandates.onSlotUsed(step, m);
+      Mandates.useSlot(step, m.slot(), m.document());
+    } else if (input instanceof RequestInput.EntriesSigned m) {
+      Mandates.onEntriesSigned(step, m.slots());
     } else if (input instanceof RequestInput.MandateEnded m) {
       Mandates.onEnded(step, m.statement());
     } else if (input instanceof RequestInput.Resumed) {

@@ -39,8 +39,11 @@ public sealed interface RequestInput {
   /** The current state of the batch or grant that this request uses. */
   record MandateSeen(RequestState mandate) implements RequestInput {}
 
-  /** A slot of this grant is given to a document, or an entry of this batch was signed. */
+  /** A slot of this grant is given to a document. */
   record SlotUsed(int slot, String document) implements RequestInput {}
+
+  /** These entries of this batch were signed. */
+  record EntriesSigned(List<Integer> slots) implements RequestInput {}
 
   /** The requester ended this batch or grant with a verified statement. */
   record MandateEnded(String statement) implements RequestInput {}

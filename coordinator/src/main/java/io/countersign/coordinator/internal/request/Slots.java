@@ -81,11 +81,6 @@ public final class Slots {
         : new RequestInput.Tick();
   }
 
-  /** Returns the input that tells a batch that an entry is signed. */
-  public static RequestInput signed(int slot) {
-    return new RequestInput.SlotUsed(slot, Integer.toString(slot));
-  }
-
   /** Returns what a device binds a grant's slot to. The journal stores this text. */
   private static String document(SigningRequest use) {
     return String.join(":", use.purpose(), use.alg(), use.digest());

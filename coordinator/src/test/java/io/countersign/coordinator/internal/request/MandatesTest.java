@@ -83,6 +83,19 @@ class MandatesTest {
   }
 
   @Test
+  void entriesThatWereSignedTogetherShareAWriteAndCountOnce() {
+    approve(samples.batch(3));
+
+    parent.feed(new RequestInput.EntriesSigned(List.of(2, 0, 2)));
+    assertThat(parent.last.events()).hasSize(2);
+    assertThat(parent.stored.isOpen()).isTrue();
+
+    parent.feed(new RequestInput.EntriesSigned(List.of(1, 0)));
+    assertThat(parent.stored.isCompleteBatch()).isTrue();
+    assertThat(parent.stored.isEnded()).isTrue();
+  }
+
+  @Test
   void aLaterApprovalLetsAUseSurviveTheLossOfADevice() {
     approve(grant);
     use.down("device-1");
