@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class Coordinators {
   /** Long enough for a standby to take over. */
   private static final Duration FAILOVER = Duration.ofSeconds(15);
+
+  /**
+   * A coordinator that is silent for this long has lost its lease, if it was cut off. If it is only
+   * slow, the next round gives it more time.
+   */
+  private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
 
   /** Only a large CRL makes a longer body. It gets more time, to cross a slow link. */
   private static final int LARGE_BODY = 2 * 1024 * 1024;
@@ -158,8 +165,12 @@ public final class Coordinators {
       String path, Duration wait, Duration upload, UnaryOperator<HttpRequest.Builder> method)
       throws InterruptedException {
     String target = wait.toSeconds() == 0 ? path : path + "?wait=" + wait.toSeconds();
+    AtomicBoolean mayMoveOn = new AtomicBoolean(connections.size() > 1);
     return call(
-        connection ->
-            connection.send(target, CoordinatorConnection.ANSWER.plus(wait).plus(upload), method));
+        connection -> {
+          Duration answer =
+              mayMoveOn.getAndSet(false) ? FIRST_ANSWER : CoordinatorConnection.ANSWER;
+          return connection.send(target, answer.plus(wait).plus(upload), method);
+        });
   }
 }
