@@ -1,0 +1,18 @@
+- name: Copy the package
+  ansible.builtin.copy:
+    src: "{{ countersign_package }}"
+    dest: /var/cache/countersign.deb
+    mode: "0644"
+
+# Running nodes keep their build: restart them only once the ring has approved the new one.
+- name: Install the package
+  ansible.builtin.apt:
+    deb: /var/cache/countersign.deb
+
+- name: Install libsodium, for Ed25519 keys
+  ansible.builtin.apt:
+    name: libsodium23
+
+- name: Set up a member of the coordinators' database
+  ansible.builtin.import_tasks: database.yml
+  when: inventory_hostname in countersign_database_hosts
