@@ -8,19 +8,20 @@
 #   host_path HOST PATH        prints where a file of a running host is seen from outside
 #   host_reboot, host_off, host_boot, host_destroy, host_cut, host_mend NAME
 #   host_block NAME tcp|udp PORT FROM   drops what arrives there from that host, until host_mend
+#   host_far, host_near NAME...         puts a round trip of 80 ms and 1 % loss between any two of these hosts, or takes them away
 #
-# Hosts know each other as NAME.example.org.
+# Hosts know each other as NAME.example.org. A script that sets HOSTS_IMAGE=ansible first gets that image of hosts-root.sh.
 if [ -z "${HOSTS_CGROUP:-}" ]; then
   set -euo pipefail
   cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET || true)
   own=$cgroups$(sed -n 's/^0:://p' /proc/self/cgroup)
   if [ -z "$cgroups" ] || ! unshare --net --pid --fork --mount-proc true || ! HOSTS_CGROUP=$(mktemp -d "$own/countersign-hosts.XXXXXX"); then
-    echo "   FAILED: this machine gives no namespaces or no cgroup2 (they take root), so that no host can boot" >&2
-    exit 1
+    echo "   this machine gives no namespaces or no cgroup2 (they take root), so that no host can boot" >&2
+    exit 77
   fi
   # The cgroups outlive the namespaces.
   trap 'for _ in {1..50}; do find "$HOSTS_CGROUP" -depth -type d -delete 2>/dev/null && break; sleep 0.2; done' EXIT
-  HOSTS_ROOT=$(bash "$(dirname "${BASH_SOURCE[0]}")/hosts-root.sh")
+  HOSTS_ROOT=$(bash "$(dirname "${BASH_SOURCE[0]}")/hosts-root.sh" "${HOSTS_IMAGE:-plain}")
   export HOSTS_ROOT HOSTS_CGROUP
   unshare --net --pid --mount-proc --kill-child bash "$0" "$@"
   exit
@@ -71,6 +72,7 @@ host_new() {
   rm -f "$dir"/root/etc/systemd/system/timers.target.wants/*
   : >"$dir/root/etc/resolv.conf"
   echo "$address $1.example.org $1" >>"$hosts/names"
+  echo lan >"$dir/bridge"
   ip netns add "$1"
   ip link add name "$1" up master lan type veth peer name eth0 netns "$1"
   ip -n "$1" address add "$address/24" dev eth0
@@ -113,8 +115,36 @@ host_destroy() {
 host_cut() { ip link set dev "$1" nomaster; }
 host_block() { ip netns exec "$1" nft "table inet firewall { chain input { type filter hook input priority 0; ip saddr $(host_address "$4") $2 dport $3 drop; }; }"; }
 host_mend() {
-  ip link set dev "$1" master lan
-  ip netns exec "$1" nft flush ruleset
+  ip link set dev "$1" master "$(cat "$hosts/$1/bridge")"
+  ip netns exec "$1" nft 'add table inet firewall; delete table inet firewall'
+}
+
+# This kernel may lack netem, so a program delays the host's packets by 20 ms each way. The host drops every hundredth that arrives.
+host_far() {
+  local host
+  for host; do
+    [ -e "$hosts/$host/wire" ] || lay_wire "$host"
+    echo "$host-site" >"$hosts/$host/bridge"
+    ip link set dev "$host" master "$host-site"
+    ip netns exec "$host" nft 'table inet loss { chain input { type filter hook input priority 0; iifname eth0 numgen inc mod 100 == 99 drop; }; }'
+  done
+}
+lay_wire() {
+  ip link add "$1-site" up type bridge
+  ip tuntap add "$1-near" mode tap
+  ip tuntap add "$1-far" mode tap
+  ip link set "$1-near" up master "$1-site"
+  ip link set "$1-far" up master lan
+  vde_switch --daemon --hub --tap "$1-near" --sock "$hosts/$1/wire"
+  wirefilter --daemon -v "$hosts/$1/wire:tap://$1-far" -d 20
+}
+host_near() {
+  local host
+  for host; do
+    echo lan >"$hosts/$host/bridge"
+    ip link set dev "$host" master lan
+    ip netns exec "$host" nft delete table inet loss
+  done
 }
 
 host_user() {

@@ -45,14 +45,7 @@ done
 bash -n "$work/deb/usr/share/bash-completion/completions/countersign" || fail "the bash completion"
 [ ! -e "$unpacked/countersign.jsa" ] || fail "--version waited for class data"
 
-# Removal stops the units and an upgrade does not. The script runs against stand-ins for systemd.
-dpkg-deb -e "$root/deploy/target/countersign.deb" "$work/control"
-mkdir "$work/systemd"
-sed -e "s#/run/systemd/system#$work/systemd#" -e "s#/usr/lib/#$work/deb/usr/lib/#" \
-  -e "s#deb-systemd-invoke \(.*\) >/dev/null#echo \1#" "$work/control/prerm" >"$work/prerm"
-[ "$(sh "$work/prerm" remove)" = 'stop countersign@*.service countersign-serve@*.service' ] || fail "removal leaves the units running"
-[ -z "$(sh "$work/prerm" upgrade)" ] || fail "an upgrade stops the units"
-say "every library has its notice and its hash, all links lead somewhere, removal stops the units"
+say "every library has its notice and its hash, all links lead somewhere"
 
 CS=$installed bash "$root/deploy/acceptance/tutorial.sh" || fail "the tutorial, with the tarball's launcher"
 

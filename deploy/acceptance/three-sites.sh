@@ -1,19 +1,13 @@
 #!/usr/bin/env bash
 # Follows docs/setup/three-sites.md with the Debian package, each site and person on a host of their own, and disturbs the ring.
 # The short form installs the package once and copies that host, makes 2048-bit keys, and ends after the reboot.
-# FULL=1 installs on every host, keeps all defaults, and follows the whole page. Needs root, and `mvn -Pdist -DskipTests package`.
-# shellcheck source=hosts.sh
-. "$(dirname "$0")/hosts.sh"
-# shellcheck source=hosts-page.sh
-. "$(dirname "$0")/hosts-page.sh"
-page=$root/deploy/docs/setup/three-sites.md
+# FULL=1 installs on every host, keeps all defaults, puts the sites far apart, and follows the whole page.
+# Needs root, and `mvn -Pdist -DskipTests package`.
+# shellcheck source=sites.sh
+. "$(dirname "$0")/sites.sh"
+# shellcheck source=sites-distance.sh
+. "$(dirname "$0")/sites-distance.sh"
 page_read "$page"
-
-stage() { say "-- $1: at $SECONDS s, $(cpu_seconds) s of CPU"; }
-blank_host() {
-  host_new "$1"
-  host_user "$1" user
-}
 
 install_everywhere() {
   local host
@@ -23,32 +17,10 @@ install_everywhere() {
   done
   follow 'apt install'
 }
-install_once() {
-  local host
-  blank_host template
-  cp "$root/deploy/target/countersign.deb" "$(host_path template /home/user)"
-  follow 'apt install' template
-  # Java's optimizing compiler would take more time than the nodes.
-  on template 'mkdir /etc/systemd/system/countersign@.service.d &&
-    printf "[Service]\nEnvironment=COUNTERSIGN_JAVA_OPTS=-XX:TieredStopAtLevel=1\n" >/etc/systemd/system/countersign@.service.d/jit.conf'
-  host_off template
-  for host in $(places_of 'apt install'); do
-    host_new "$host" template
-    followed["$(index_of 'apt install') $host"]=copied
-  done
-}
 
 ceremony() {
-  local host line bits='--bits 2048'
-  [ "${FULL:-}" != 1 ] || bits=
-  follow 'card new'
-  for host in ben cy dee; do send "$host" "$host.enrol" ada; done
-  begin 'ring init' ada "$bits"
-  finish 'ring init' ada
-
-  begin 'ceremony table' ada
-  values[HASH]=$(await 'ceremony table' ada 'join --site par --plan \K\w+(?= )')
-  values[TABLE]=$(await 'ceremony table' ada 'join --site par .* --table \K\S+:7400')
+  local host line
+  open_table "$@"
   host_block par udp 7101 fra
   for host in fra ams par; do begin 'join --site NAME' "$host"; done
   for host in fra par; do
@@ -63,70 +35,18 @@ ceremony() {
   host_mend par
   follow 'join --site NAME' fra par
   finish 'join --site NAME' ams
-  finish 'ceremony table' ada
-  send ada '.countersign/ceremonies/team-*/team.connection' ben cy dee
+  close_table
+  stage "the ring runs"
 }
 
-# request_of TEXT: the id that a running command of Ada's prints.
-request_of() { await "$1" ada '^request \K[0-9a-f]{64}'; }
-two_approve() {
-  follow approve ben
-  follow approve cy
-}
-first_signature() {
+check_count() {
   local count
-  on user@ada 'echo "Release 1.0" >release.txt'
-  begin 'countersign sign' ada
-  values[REQUEST]=$(request_of 'countersign sign')
-  two_approve
-  finish 'countersign sign' ada
-  follow 'key public'
-  follow openssl
   await_up fra ams par
   follow 'countersign status'
   count=$(count_until approve)
   [ "$count" -le 20 ] || fail "$count commands to the first signature"
   grep -q "It takes $count commands" "$page" || fail "the page does not say that it takes $count commands"
   stage "$count commands gave a signature that two people approved and openssl accepts"
-}
-# change TEXT: runs a command that changes the ring, which two people approve.
-change() {
-  begin "$1" ada
-  values[REQUEST]=$(request_of "$1")
-  two_approve
-  finish "$1" ada
-}
-
-status() { on user@ada 'countersign status --format json' 2>/dev/null; }
-all_up() { [ "$(status | jq -r '[.devices[] | select(.state == "up") | .name] | sort | join(" ")')" = "$(printf '%s\n' "$@" | sort | xargs)" ]; }
-# Each look starts Java, which would take the processor from the nodes.
-all_up_or_pause() { all_up "$@" || ! sleep 5; }
-await_up() { until_true 400 all_up_or_pause "$@"; }
-
-# ask FILE: the ring accepts a request, and one person approves it. complete FILE: with one more approval, that request is signed by the first key.
-ask() {
-  # Just after a restart the coordinator may not have heard the devices, and the request is accepted with exit code 5.
-  patiently "[45]" "$1" ada "echo $1 >$1 && countersign sign $1 --wait 0"
-  grep -oP -m 1 '^request \K[0-9a-f]{64}' "$work/$1.log" >"$work/$1.id"
-  approve "$1" ben
-}
-approve() { patiently 0 "$1" "$2" "countersign approve $(cat "$work/$1.id") --card $2.card --connection team.connection"; }
-# patiently STATUSES FILE HOST COMMAND: repeats the command while it reaches no coordinator.
-patiently() {
-  local status
-  for _ in {1..20}; do
-    status=0
-    in_terminal "$3" "$4" "$work/$2.log" || status=$?
-    [ "$status" -eq 2 ] || break
-    sleep 3
-  done
-  [[ $status =~ ^$1$ ]] || fail "exit $status of $4: $(cat "$work/$2.log")"
-}
-is_signed() { on user@ada "countersign request download $(cat "$work/$1.id") --output $1.sig --wait 1m"; }
-complete() {
-  approve "$1" dee
-  until_true 300 is_signed "$1"
-  on user@ada "openssl dgst -sha256 -verify main.pem -signature $1.sig $1" >/dev/null || fail "the signature of $1"
 }
 
 units() {
@@ -219,7 +139,7 @@ upgrade() {
 
 cut_off() {
   ask while-cut-off
-  host_cut ams
+  time_loss ams host_cut ams
   complete while-cut-off
   until_true 300 on ams 'journalctl -u countersign@ams --since -5min | grep -i "is disarm"'
   all_up fra par || fail "without ams: $(status)"
@@ -230,10 +150,11 @@ cut_off() {
 
 replace_par() {
   ask across-a-loss
-  host_destroy par
+  time_loss par host_destroy par
   complete across-a-loss
   ask across-a-replacement
   blank_host lis
+  host_far lis
   bring_release lis
   follow '[lis] sudo apt install'
   follow 'join --site lis'
@@ -248,19 +169,25 @@ replace_par() {
   await_up fra ams lis
   # Now only the new site's share and heartbeats can make it work.
   host_cut ams
+  approve across-a-replacement ben
   complete across-a-replacement
   host_mend ams
   on user@ada 'countersign key public main | cmp - main.pem' || fail "the public key has changed"
   stage "a destroyed site is replaced, and the public key stays"
 }
 
-[ -z "${LIVE:-}" ] || return 0
-if [ "${FULL:-}" = 1 ]; then install_everywhere; else install_once; fi
-stage installed
-ceremony
-stage "the ring runs"
+if [ "${FULL:-}" = 1 ]; then
+  install_everywhere
+  host_far fra ams par ada
+  ceremony
+else
+  install_once fra ams par ada ben cy dee
+  ceremony '--bits 2048'
+fi
 first_signature
+check_count
 units
+[ "${FULL:-}" != 1 ] || measure_distance 3
 reboot_fra
 if [ "${FULL:-}" = 1 ]; then
   back_up
