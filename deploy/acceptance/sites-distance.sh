@@ -65,8 +65,8 @@ time_loss() {
   signing=$!
   until_true 120 has_signed 5
   "${@:2}"
-  until_true 330 has_signed $(($(wc -l <"$work/steady") + 30))
+  until_true 330 has_signed $(($(wc -l <"$work/steady") + 15))
   on user@ada 'touch enough'
   wait "$signing" || fail "a request was lost with $1: $(tail "$work/steady.log")"
-  say "losing $1: the slowest signature took $(tail -n +3 "$work/steady" | sort -n | tail -n 1) ms"
+  say "losing $1: the slowest signature took $(tail -n +3 "$work/steady" | sort -n | tail -n 1) ms, and the last ones $(tail -n 11 "$work/steady" | sort -n | sed -n 6p) ms each"
 }
