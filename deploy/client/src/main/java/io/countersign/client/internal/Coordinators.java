@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpRequest;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -25,10 +26,13 @@ public final class Coordinators {
   private static final Duration FAILOVER = Duration.ofSeconds(15);
 
   /**
-   * A coordinator that is silent for this long has lost its lease, if it was cut off. If it is only
-   * slow, the next round gives it more time.
+   * A coordinator that is silent for this long is losing its lease, if it was cut off. If it is
+   * only slow, the next round gives it more time.
    */
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
+
+  /** Asking a silent coordinator again at once would outlast a standby's takeover. */
+  private static final Duration PASSED_OVER = Duration.ofSeconds(4);
 
   /** Only a large CRL makes a longer body. It gets more time, to cross a slow link. */
   private static final int LARGE_BODY = 2 * 1024 * 1024;
@@ -74,8 +78,13 @@ public final class Coordinators {
     int count = all.size();
     ClientException answer = null;
     int answeredAt = 0;
+    int silent = -1;
+    Deadline rested = end;
     for (int tries = 1; ; tries++) {
       int index = current % count;
+      if (index == silent && !rested.hasPassed()) {
+        index = (index + 1) % count;
+      }
       try {
         return call.on(all.get(index));
       } catch (ClientException e) {
@@ -86,6 +95,10 @@ public final class Coordinators {
           throw e;
         }
         current = (index + 1) % count;
+        if (e.getCause() instanceof HttpTimeoutException) {
+          silent = index;
+          rested = Deadline.after(PASSED_OVER);
+        }
         if (e.status() != 0) {
           answer = e;
           answeredAt = tries;
