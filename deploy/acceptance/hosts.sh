@@ -151,10 +151,14 @@ host_user() {
   on "$1" "useradd --create-home --shell /bin/bash $2 && echo '$2 ALL=(ALL:ALL) NOPASSWD: ALL' >/etc/sudoers.d/$2"
 }
 
+# cleanup, which calls this, has the script's exit code in 'status'.
 undo() {
   local dir
   for dir in "$hosts"/*/root; do
     dir=${dir%/root}
+    # shellcheck disable=SC2154
+    [ "$status" -eq 0 ] || on "${dir##*/}" "journalctl --quiet --lines 2000 --unit 'countersign*' --unit patroni" |
+      grep -E 'WARN|ERROR|exited|this coordinator|promot' | tail -n 12 | cut -c1-250 || true
     [ ! -d "$dir" ] || host_destroy "${dir##*/}"
   done
 }

@@ -28,18 +28,23 @@ prepare_sites() {
   follow ansible-playbook par
   has_line 'changed=0 ' "$(output ansible-playbook par)" || fail "a second run of the role changes something"
   until_true 300 is_replicated
+  until_true 60 is_listed
   follow patronictl
   stage "the role has made a database of three members"
 }
 
-# member_with ROLE SITE: the site whose database has that role, as seen from this site.
-member_with() { on "$2" 'patronictl -c /etc/patroni/config.yml list --format json' | jq -er --arg role "$1" 'first(.[] | select(.Role == $role)).Member | split(".")[0]'; }
 sql_at() { on "postgres@$1" "psql -At countersign -c ${2@Q}"; }
-# Patroni also calls a member "running" that cannot follow the primary.
-streams() { sql_at "$(member_with Leader fra)" "SELECT sync_state FROM pg_stat_replication WHERE state = 'streaming' ORDER BY 1" | xargs; }
-is_replicated() { { [ "$(streams)" = 'async sync' ] && member_with 'Sync Standby' fra; } || ! sleep 3; }
+# The databases are asked, because patronictl can read old data from etcd, and calls a member "running" that cannot follow the primary.
+primary() {
+  local site
+  for site in fra ams par; do [ "$(sql_at $site 'SELECT pg_is_in_recovery()' 2>/dev/null)" != f ] || echo $site; done
+}
+# replica sync|async: the site that streams in this way.
+replica() { sql_at "$(primary)" "SELECT split_part(application_name, '.', 1) FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = '$1'" | grep .; }
+is_replicated() { { replica sync && replica async; } || ! sleep 3; }
+is_listed() { on fra 'patronictl -c /etc/patroni/config.yml list' | has_line 'Sync Standby' || ! sleep 3; }
 other_sites() { printf '%s\n' fra ams par | grep -vx -e "$1" -e "${2:-$1}"; }
-serving_site() { sql_at fra 'SELECT coordinator FROM countersign_lease' | cut -d- -f1; }
+serving_site() { sql_at "$(primary)" 'SELECT coordinator FROM countersign_lease' | cut -d- -f1; }
 serves() { [ "$(serving_site)" = "$1" ]; }
 role_at() { on "$1" "journalctl --unit countersign@$1-coordinator" | grep -E 'Starting up|this coordinator (stands by|is now the active one)' | tail -n 1; }
 two_stand_by() { [ "$(for site in fra ams par; do role_at $site; done | grep -c 'answers for the ring, at [^ ;]*$')" -eq 2 ] || ! sleep 2; }
@@ -72,7 +77,7 @@ cut_off_serving() {
 
 destroy_primary() {
   local doomed
-  doomed=$(member_with Leader fra)
+  doomed=$(primary)
   serve_at "$doomed"
   ask across-a-loss
   time_loss "the serving coordinator and the primary database, for good" host_destroy "$doomed"
@@ -88,8 +93,8 @@ close_table
 first_signature
 await_up fra ams par
 stage "three coordinators run"
-serve_at "$(member_with Leader fra)"
+serve_at "$(primary)"
 measure_distance 6
-cut_off_serving "$(member_with Replica fra)" "the serving coordinator"
-cut_off_serving "$(member_with Leader fra)" "the serving coordinator and the primary database"
+cut_off_serving "$(replica async)" "the serving coordinator"
+cut_off_serving "$(primary)" "the serving coordinator and the primary database"
 destroy_primary
