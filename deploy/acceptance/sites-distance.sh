@@ -40,7 +40,7 @@ require_calm() {
 
 # measure_distance ROUND_TRIPS: begins and ends with the sites far apart. The protocol needs that many round trips for a signature.
 measure_distance() {
-  local since=$EPOCHSECONDS near far near_batch
+  local since near far near_batch
   tar -C "$root/deploy/target/test-classes" -c io/countersign/deploy/sites | on user@ada 'tar -x'
   approve_ahead grant 'countersign request grant --count 10000 --valid-for 2h'
   host_near fra ams par ada
@@ -49,10 +49,13 @@ measure_distance() {
   time_batch near
   near_batch=$batch_ms
   host_far fra ams par ada
+  since=$EPOCHSECONDS
   far=$(signature_ms)
   time_batch far
   say "a signature: $near ms side by side, $far ms far apart: $(ratio "$far" $((near + $1 * round_trip_ms))) times the first plus $1 round trips"
   say "a batch of $batch_size: $near_batch ms side by side, $batch_ms ms far apart: $(ratio "$near_batch" "$batch_ms") of the rate"
+  # Longer than a device waits for heartbeats.
+  until [ $((EPOCHSECONDS - since)) -ge 90 ]; do sleep 1; done
   require_calm "$since"
   stage "nothing timed out, flapped or disarmed with $round_trip_ms ms of round trip and 1 % loss"
 }
