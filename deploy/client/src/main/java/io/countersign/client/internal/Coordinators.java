@@ -5,14 +5,12 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpRequest;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class Coordinators {
   /** Long enough for a standby to take over. */
   private static final Duration FAILOVER = Duration.ofSeconds(15);
-
-  /**
-   * A coordinator that is silent for this long is losing its lease, if it was cut off. If it is
-   * only slow, the next round gives it more time.
-   */
-  private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
-
-  /** Asking a silent coordinator again at once would outlast a standby's takeover. */
-  private static final Duration PASSED_OVER = Duration.ofSeconds(4);
 
   /** Only a large CRL makes a longer body. It gets more time, to cross a slow link. */
   private static final int LARGE_BODY = 2 * 1024 * 1024;
@@ -78,13 +67,8 @@ public final class Coordinators {
     int count = all.size();
     ClientException answer = null;
     int answeredAt = 0;
-    int silent = -1;
-    Deadline rested = end;
     for (int tries = 1; ; tries++) {
       int index = current % count;
-      if (index == silent && !rested.hasPassed()) {
-        index = (index + 1) % count;
-      }
       try {
         return call.on(all.get(index));
       } catch (ClientException e) {
@@ -95,10 +79,6 @@ public final class Coordinators {
           throw e;
         }
         current = (index + 1) % count;
-        if (e.getCause() instanceof HttpTimeoutException) {
-          silent = index;
-          rested = Deadline.after(PASSED_OVER);
-        }
         if (e.status() != 0) {
           answer = e;
           answeredAt = tries;
@@ -178,12 +158,8 @@ public final class Coordinators {
       String path, Duration wait, Duration upload, UnaryOperator<HttpRequest.Builder> method)
       throws InterruptedException {
     String target = wait.toSeconds() == 0 ? path : path + "?wait=" + wait.toSeconds();
-    AtomicBoolean mayMoveOn = new AtomicBoolean(connections.size() > 1);
     return call(
-        connection -> {
-          Duration answer =
-              mayMoveOn.getAndSet(false) ? FIRST_ANSWER : CoordinatorConnection.ANSWER;
-          return connection.send(target, answer.plus(wait).plus(upload), method);
-        });
+        connection ->
+            connection.send(target, CoordinatorConnection.ANSWER.plus(wait).plus(upload), method));
   }
 }

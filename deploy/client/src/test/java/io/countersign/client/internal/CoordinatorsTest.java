@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.client.ClientException;
-import java.net.http.HttpTimeoutException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
@@ -26,34 +24,6 @@ class CoordinatorsTest {
                     }))
         .hasMessageContaining(cause);
     return tries.get();
-  }
-
-  @Test
-  void aSilentCoordinatorIsPassedOverWhileAStandbyTakesOver() throws Exception {
-    List<CoordinatorConnection> three = new ArrayList<>();
-    for (String name : List.of("fra", "ams", "par")) {
-      three.add(new CoordinatorConnection(name, "127.0.0.1:1", SSLContext.getDefault()));
-    }
-    List<String> asked = new ArrayList<>();
-
-    String served =
-        new Coordinators(three)
-            .call(
-                connection -> {
-                  asked.add(connection.coordinator());
-                  if (connection.coordinator().equals("fra")) {
-                    ClientException silent = new ClientException("unreachable", 0, "timed out");
-                    silent.initCause(new HttpTimeoutException("request timed out"));
-                    throw silent;
-                  }
-                  if (asked.size() < 4) {
-                    throw new ClientException("standby", 503, "fra answers for the ring");
-                  }
-                  return connection.coordinator();
-                });
-
-    assertThat(served).isEqualTo("ams");
-    assertThat(asked).containsExactly("fra", "ams", "par", "ams");
   }
 
   @Test
