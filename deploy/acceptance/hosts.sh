@@ -16,8 +16,8 @@ if [ -z "${HOSTS_CGROUP:-}" ]; then
   cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET || true)
   own=$cgroups$(sed -n 's/^0:://p' /proc/self/cgroup)
   if [ -z "$cgroups" ] || ! unshare --net --pid --fork --mount-proc true || ! HOSTS_CGROUP=$(mktemp -d "$own/countersign-hosts.XXXXXX"); then
-    echo "   this machine gives no namespaces or no cgroup2 (they take root), so that no host can boot" >&2
-    exit 77
+    echo "   FAILED: this machine gives no namespaces or no cgroup2 (they take root), so that no host can boot" >&2
+    exit 1
   fi
   # The cgroups outlive the namespaces.
   trap 'for _ in {1..50}; do find "$HOSTS_CGROUP" -depth -type d -delete 2>/dev/null && break; sleep 0.2; done' EXIT
