@@ -34,7 +34,7 @@ prepare_sites() {
 }
 
 sql_at() { on "postgres@$1" "psql -At countersign -c ${2@Q}"; }
-# The databases are asked, because patronictl can read old data from etcd, and calls a member "running" that cannot follow the primary.
+# The databases are asked, because patronictl also calls a member "running" that cannot follow the primary.
 primary() {
   local site
   for site in fra ams par; do [ "$(sql_at $site 'SELECT pg_is_in_recovery()' 2>/dev/null)" != f ] || echo $site; done

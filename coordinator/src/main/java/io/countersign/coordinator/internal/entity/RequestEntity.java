@@ -382,8 +382,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   /**
-   * The message to itself follows all that were stashed during the last write, so their entries
-   * share the next. One write for each would limit a batch to the journal's round trips.
+   * Group commit: {@code StoreEntries} queues behind the notices that arrived during the last
+   * write, so one write stores them all.
    */
   private Effect<RequestEvent, RequestState> onEntrySigned(RequestCommand.EntrySigned message) {
     signedEntries.add(message.slot());
