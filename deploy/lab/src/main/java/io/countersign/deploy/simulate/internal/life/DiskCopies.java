@@ -57,7 +57,7 @@ final class DiskCopies {
         ticket(device.name()));
   }
 
-  /** Seals a device's last listed backup, unless its shares or locks are not the listed ones. */
+  /** Seals a device's last listed backup, unless {@code countersign backup seal} would refuse. */
   boolean seal(DeviceNode device) {
     Snapshot content = snapshot(device);
     Ring ring = machines.ring();
@@ -66,7 +66,9 @@ final class DiskCopies {
             .reduce((earlier, later) -> later)
             .orElseThrow();
     StoredShares shares = new StoredShares(content.files());
-    if (device.isRetired() || !matches(ring, listed, shares)) {
+    if (device.isRetired()
+        || !CopyState.of(ring, listed).current()
+        || !matches(ring, listed, shares)) {
       world.trace().say(device.name(), "cannot seal its backup");
       return false;
     }

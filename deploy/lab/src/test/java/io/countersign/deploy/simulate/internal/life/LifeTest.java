@@ -19,6 +19,7 @@ class LifeTest {
   private static final List<Long> SEEDS =
       List.of(
           18L, 28L, 50L, //
+          96L, // Backups are listed before the commit of a resharing, and sealed after it.
           182L, // A role and its holder are the last cards of every lock.
           976L, // Devices whose locks are lost are asked to vote for another card.
           1569L); // A role and its holder would be the last cards of a lock.
