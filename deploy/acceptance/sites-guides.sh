@@ -116,7 +116,6 @@ back_up_and_restore() {
   finish --piece fra 4
   values[TICKETS]=$(await --piece fra 'backup restore confirm \K.*')
   follow 'systemctl enable'
-  follow 'systemctl restart'
   await_up fra ams par
   change 'restore confirm'
   sign_and_verify

@@ -2,6 +2,7 @@ package io.countersign.deploy.cluster;
 
 import akka.remote.artery.tcp.SSLEngineProvider;
 import io.countersign.deploy.cluster.internal.ConnectionLimits;
+import io.countersign.deploy.cluster.internal.MovedHosts;
 import io.countersign.deploy.cluster.internal.TlsConnection;
 import io.countersign.deploy.tls.RingTls;
 import java.util.Map;
@@ -14,21 +15,29 @@ import scala.Option;
 /**
  * Provides Artery with mutual TLS that trusts the ring's pinned certificates. Inbound connections
  * are limited in number and, in a system that has a {@link RingSetup}, pass a {@link FrameFilter}.
+ * Outbound connections follow their host name to a new address.
  */
 public final class PinnedSslEngineProvider implements SSLEngineProvider {
   private final RingTls tls;
   private final int maximumFrame;
   private final ConnectionLimits limits;
+  private final MovedHosts moved;
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
 
   /**
    * @param maximumFrame the longest frame that a peer may send, in bytes
    */
   public PinnedSslEngineProvider(RingTls tls, int maximumFrame) {
-    this(tls, maximumFrame, new ConnectionLimits(ConnectionLimits.HANDSHAKE_TIMEOUT));
+    this(
+        tls,
+        maximumFrame,
+        new ConnectionLimits(ConnectionLimits.HANDSHAKE_TIMEOUT),
+        MovedHosts.bySystemResolver());
   }
 
-  PinnedSslEngineProvider(RingTls tls, int maximumFrame, ConnectionLimits limits) {
+  PinnedSslEngineProvider(
+      RingTls tls, int maximumFrame, ConnectionLimits limits, MovedHosts moved) {
+    this.moved = moved;
     this.limits = limits;
     this.tls = tls;
     this.maximumFrame = maximumFrame;
@@ -47,6 +56,7 @@ public final class PinnedSslEngineProvider implements SSLEngineProvider {
 
   @Override
   public SSLEngine createClientSSLEngine(String hostname, int port) {
+    moved.watch(hostname);
     return tls.client(hostname, port);
   }
 

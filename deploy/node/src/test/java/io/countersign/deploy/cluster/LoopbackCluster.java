@@ -11,6 +11,7 @@ import akka.cluster.MemberStatus;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.deploy.cluster.internal.ConnectionLimits;
+import io.countersign.deploy.cluster.internal.MovedHosts;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
@@ -56,6 +57,7 @@ final class LoopbackCluster implements AutoCloseable {
   private Ring ring;
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private Duration handshakeTimeout = Duration.ofMinutes(10);
+  private MovedHosts moved = MovedHosts.bySystemResolver();
 
   LoopbackCluster(Path folder, String host) throws IOException {
     this.folder = folder;
@@ -112,6 +114,11 @@ final class LoopbackCluster implements AutoCloseable {
     handshakeTimeout = timeout;
   }
 
+  /** Sets how nodes started from now on notice that a name has moved. */
+  void movedHosts(MovedHosts watch) {
+    moved = watch;
+  }
+
   /** The settings of a node whose only seed is the coordinator. */
   ClusterSettings settings(String name) {
     return new ClusterSettings(
@@ -148,7 +155,8 @@ final class LoopbackCluster implements AutoCloseable {
                         .withFallback(settings(name).toConfig(bind))),
                 SSLEngineProviderSetup.create(
                     unused ->
-                        new PinnedSslEngineProvider(tls, ClusterSettings.MAXIMUM_FRAME, limits)),
+                        new PinnedSslEngineProvider(
+                            tls, ClusterSettings.MAXIMUM_FRAME, limits, moved)),
                 new RingSetup(ring)));
     systems.add(system);
     return system;

@@ -1,0 +1,96 @@
+package io.countersign.deploy.cluster;
+
+import static io.countersign.deploy.cluster.LoopbackCluster.COORDINATOR;
+import static io.countersign.deploy.cluster.LoopbackCluster.DEVICE;
+import static io.countersign.deploy.cluster.LoopbackCluster.KEYS;
+import static io.countersign.deploy.cluster.LoopbackCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.deploy.cluster.internal.MovedHosts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A device connects to a coordinator that never answers, like a host that has vanished. */
+class MovedHostsTest {
+  private static final int ENOUGH_LOOKUPS = 10;
+
+  /** Long enough that Akka never closes the connection itself. */
+  private static final String PATIENT = "akka.remote.artery.advanced.handshake-timeout = 1 h";
+
+  private final AtomicInteger lookups = new AtomicInteger();
+  private volatile List<String> addresses = List.of("127.0.0.1");
+
+  @Test
+  void aConnectionEndsOnlyWhenItsNameHasNoneOfItsFormerAddresses(@TempDir Path folder)
+      throws IOException {
+    try (LoopbackCluster nodes = new LoopbackCluster(folder, "localhost");
+        ServerSocket server =
+            KEYS.tls(COORDINATOR)
+                .getServerSocketFactory()
+                .createServerSocket(
+                    nodes.address(COORDINATOR).port(), 10, InetAddress.getByName("localhost"))) {
+      server.setSoTimeout((int) TIMEOUT.toMillis());
+      nodes.movedHosts(new MovedHosts(host -> resolve(), Duration.ofMillis(20)));
+      nodes.start(DEVICE, PATIENT, Behaviors.empty());
+
+      try (Socket former = accepted(server)) {
+        answer("127.0.0.1");
+        answer();
+        answer("127.0.0.2", "127.0.0.1");
+        assertThat(OpenSockets.isClosed(former)).isFalse();
+
+        addresses = List.of("127.0.0.2");
+        OpenSockets.awaitAtMost(0, List.of(former));
+      }
+      awaitNewConnection(server);
+    }
+  }
+
+  /** The backlog may hold the device's second connection, which is reset as well. */
+  private static void awaitNewConnection(ServerSocket server) throws IOException {
+    try {
+      accepted(server).close();
+    } catch (SocketException | SSLException reset) {
+      accepted(server).close();
+    }
+  }
+
+  /** Returns the next connection, once the device has sent its first byte. */
+  private static Socket accepted(ServerSocket server) throws IOException {
+    Socket socket = server.accept();
+    socket.setSoTimeout((int) TIMEOUT.toMillis());
+    assertThat(socket.getInputStream().read()).isEqualTo('A');
+    return socket;
+  }
+
+  private void answer(String... next) {
+    addresses = List.of(next);
+    int enough = lookups.get() + ENOUGH_LOOKUPS;
+    LoopbackCluster.await("lookups of " + addresses, () -> lookups.get() >= enough);
+  }
+
+  private InetAddress[] resolve() throws UnknownHostException {
+    List<String> now = addresses;
+    lookups.incrementAndGet();
+    if (now.isEmpty()) {
+      throw new UnknownHostException("the resolver is down");
+    }
+    InetAddress[] all = new InetAddress[now.size()];
+    for (int i = 0; i < all.length; i++) {
+      all[i] = InetAddress.getByName(now.get(i));
+    }
+    return all;
+  }
+}
