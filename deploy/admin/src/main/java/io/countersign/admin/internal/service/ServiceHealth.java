@@ -3,6 +3,7 @@ package io.countersign.admin.internal.service;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.ConfigException;
@@ -15,6 +16,7 @@ import io.countersign.service.internal.assessment.ServiceAssessment;
 import io.countersign.service.internal.node.Status;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The health of the crypto services of this machine, whose certificates are at hand. */
 public final class ServiceHealth {
+  private static final Duration POLL = Duration.ofMillis(200);
+
   private ServiceHealth() {}
 
   /** Returns the findings of the services of this machine. */
@@ -95,6 +99,21 @@ public final class ServiceHealth {
                 "its store is still under an earlier root key",
                 ServiceAssessment.unseal(node)))
         : answer.beforeFinish();
+  }
+
+  /**
+   * Waits until a service of this machine has loaded a policy, or a later one.
+   *
+   * @return false if it does not answer, or has not done so by the deadline
+   */
+  public static boolean awaitPolicy(RingFolder ring, String node, long serial, Deadline deadline)
+      throws InterruptedException {
+    try {
+      OperatorClient service = ServiceLocator.named(node).connect(ring);
+      return deadline.await(POLL, () -> service.health().policy() >= serial);
+    } catch (AdminException | ConfigException | IOException unanswered) {
+      return false;
+    }
   }
 
   private static Finding unanswered(RingFolder ring, String node, Exception failure)

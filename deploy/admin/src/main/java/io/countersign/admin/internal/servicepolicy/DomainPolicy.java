@@ -4,7 +4,9 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.service.ServiceHealth;
 import io.countersign.client.internal.Attachments;
+import io.countersign.client.internal.Deadline;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.protocol.evidence.Ring;
@@ -17,7 +19,9 @@ import io.countersign.service.internal.policy.PolicyReader;
 import io.countersign.service.internal.policy.Protection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +29,8 @@ import java.util.Optional;
 
 /** The policy that is in force in a domain of the crypto service. */
 public record DomainPolicy(String domain, long serial, String sha256, String text) {
+  private static final Duration LOADING = Duration.ofMinutes(1);
+
   /** Fetches the policy of the named domain, or of the only one. */
   public static DomainPolicy fetch(RingUpdater updater, Optional<String> domainName)
       throws InterruptedException {
@@ -70,10 +76,28 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
             PolicyReview.between(ring.services(), ring.services().with(next)).lines(texts));
     warnings.forEach(warning -> lines.add("WARNING: " + warning));
     updater.report("sha256", attachments(updater).put(wanted.bytes()));
+    updater.whenActive(() -> awaitServices(updater, next));
     return updater.apply(
         now -> RingChange.of(now).policy(edit -> edit.services(services -> services.with(next))),
         lines,
         "domain %s has the policy with serial %d".formatted(next.name(), next.policySerial()));
+  }
+
+  /** Only the services of this machine can be asked, because their certificates are at hand. */
+  private static void awaitServices(RingUpdater updater, Services.Domain domain)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(Collections.min(List.of(LOADING, updater.timeout())));
+    for (Ring.Party service : updater.ring().servicesOf(domain.name())) {
+      String node = service.name();
+      boolean loaded =
+          updater.folder().nodeNames().contains(node)
+              && ServiceHealth.awaitPolicy(updater.folder(), node, domain.policySerial(), deadline);
+      updater.progress(
+          loaded
+              ? node + " has loaded it"
+              : "to see whether %s has loaded it, run: countersign service status --node %s"
+                  .formatted(node, node));
+    }
   }
 
   private static List<String> losses(Octets old, Policy policy) {
