@@ -5,8 +5,10 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.host.RingHome;
+import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Software;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -100,6 +102,10 @@ public record Restore(
   private Result restoreMissing(
       KnownRing known, List<BackupFile> files, Release release, boolean replace)
       throws IOException, InterruptedException {
+    Software allowed = known.ring().software();
+    if (!allowed.builds().isEmpty()) {
+      otherBuild(allowed, SoftwareHash.ofThisProcess().hex()).ifPresent(listener::progress);
+    }
     List<Ticket> tickets = new ArrayList<>();
     Restorer restorer = new Restorer(home, known, listener);
     List<BackupFile> missing = new ArrayList<>();
@@ -125,6 +131,17 @@ public record Restore(
     }
     release.end();
     return new Restored(tickets);
+  }
+
+  /** Returns a warning if the ring does not allow the build with the hash {@code own}. */
+  static Optional<String> otherBuild(Software allowed, String own) {
+    return allowed
+        .current()
+        .filter(current -> allowed.excludes(own))
+        .map(
+            current ->
+                "WARNING: the ring does not allow this machine's build, so a device would not sign with it. Before you start the nodes, install the release for which 'countersign node software' prints "
+                    + current.hash());
   }
 
   private static List<String> names(List<BackupFile> files) {

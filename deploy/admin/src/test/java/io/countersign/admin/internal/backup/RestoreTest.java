@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -70,6 +71,20 @@ class RestoreTest {
 
   private Restore restore(Path... answers) {
     return new Restore(home, ring.name(), trust, NO_CARDS, List.of(answers), lines::add);
+  }
+
+  @Test
+  void aBuildThatTheRingDoesNotAllowIsWarnedOf() {
+    String current = "a".repeat(64);
+    String former = "b".repeat(64);
+    String other = "c".repeat(64);
+    Software allowed =
+        Software.of(Software.Build.running(current), List.of(Software.Build.running(former)));
+
+    assertThat(Restore.otherBuild(allowed, other).orElseThrow()).endsWith(current);
+    assertThat(Restore.otherBuild(allowed, current)).isEmpty();
+    assertThat(Restore.otherBuild(allowed, former)).isEmpty();
+    assertThat(Restore.otherBuild(Software.NONE, other)).isEmpty();
   }
 
   @Test
