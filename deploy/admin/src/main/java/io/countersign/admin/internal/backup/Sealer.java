@@ -299,7 +299,7 @@ public final class Sealer {
         .ifPresent(
             one ->
                 listener.progress(
-                    "keep backups away from this machine, and their fingerprints apart from them; the ring's is  "
+                    "keep backups away from this machine, and their fingerprints apart from them; the ring's is "
                         + one.fingerprint()));
   }
 }

@@ -40,7 +40,7 @@ public final class LockChanges {
       return List.of();
     }
     return List.of(
-        "The locks of %s stay with the earlier cards until they are next opened. Have any unlock request approved that this command files (or run 'countersign key unlock %s'), or the next lost card can lose a key."
+        "The locks of %s stay with the earlier cards until they are next opened. Until then, one more lost card can lose a key. So have people approve the unlock request that this command prints, or run 'countersign key unlock %s'."
             .formatted(KeyNames.of(keys), keys.size() == 1 ? keys.get(0) : "KEY"));
   }
 

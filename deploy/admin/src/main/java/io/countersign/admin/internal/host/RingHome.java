@@ -50,12 +50,12 @@ public record RingHome(Path home, String ring, Listener listener) {
               + ring()
               + " in "
               + home()
-              + (others.isEmpty() ? ": " : ": name one of " + others + " with --ring, or ")
-              + "create and start it with countersign up"
               + (home.equals(packaged.home()) || !Files.isDirectory(packaged.home())
-                  ? ""
-                  : ". For the nodes of the Debian package, run the command with sudo -u %s and --home %s"
-                      .formatted(packaged.user(), packaged.home())));
+                  ? ": "
+                  : ". For the nodes of the Debian package, run the command with sudo -u %s and --home %s. Otherwise "
+                      .formatted(packaged.user(), packaged.home()))
+              + (others.isEmpty() ? "" : "name one of " + others + " with --ring, or ")
+              + "create and start it with countersign up");
     }
     return folder;
   }

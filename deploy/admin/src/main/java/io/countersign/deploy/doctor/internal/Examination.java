@@ -103,6 +103,9 @@ public record Examination(Diagnosis machine, List<Finding> findings) {
       if (new LocalRing(ring).supervisor().isPresent()) {
         return Diagnoses.good("supervisor", "runs");
       }
+      if (ring.nodeNames().isEmpty()) {
+        return Diagnoses.good("supervisor", "none is needed, because this machine has no node");
+      }
       boolean any = false;
       boolean external = false;
       for (String name : ring.nodeNames()) {
