@@ -118,6 +118,7 @@ back_up_and_restore() {
   follow 'systemctl enable'
   await_up fra ams par
   change 'restore confirm'
+  ! has_line upgrade-records "$(output 'restore confirm' ada)" || fail "the new shares leave the lost disk useful"
   sign_and_verify
   follow 'countersign status'
   stage "the coordinator's host is restored from its backups, at another address"

@@ -102,6 +102,8 @@ else
 fi
 first_signature
 check_count
+follow 'ring formats'
+change 'key refresh'
 units
 ! is_full || measure_distance 3
 reboot_fra
