@@ -45,9 +45,12 @@ final class MandateCalls {
             new CoordinatorCommand.Submit(signed, body.content().orElse(null), approvals, replyTo));
   }
 
-  /** Submits a use. One that was accepted before is returned as it is, and takes no slot. */
+  /**
+   * Submits a use. One that was accepted before is returned as it is, and takes no slot. The caller
+   * has ruled out the archives, whose one thread could not keep up with a batch.
+   */
   CompletionStage<CoordinatorCommand.Reply> submitUse(SignedRequest signed, SubmitBody body) {
-    return show(signed.id(), signed.request().requester())
+    return inJournal(signed.id(), signed.request().requester())
         .thenCompose(
             known ->
                 known instanceof CoordinatorCommand.Found
@@ -139,10 +142,12 @@ final class MandateCalls {
   }
 
   private CompletionStage<CoordinatorCommand.Reply> show(Octets id, String requester) {
-    return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.Reply> replyTo) ->
-                new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo))
-        .thenCompose(reply -> archives.orArchived(reply, requester));
+    return inJournal(id, requester).thenCompose(reply -> archives.orArchived(reply, requester));
+  }
+
+  private CompletionStage<CoordinatorCommand.Reply> inJournal(Octets id, String requester) {
+    return asker.ask(
+        (ActorRef<CoordinatorCommand.Reply> replyTo) ->
+            new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo));
   }
 }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.MandateSamples;
+import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.testing.TestRing;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
@@ -41,6 +43,10 @@ class MandateApiTest {
   }
 
   private static String approved(Mandate mandate) throws Exception {
+    return approved(api, mandate);
+  }
+
+  private static String approved(ApiFixture api, Mandate mandate) throws Exception {
     String id = mandate.parent().id().hex();
     api.send(REQUESTS, MandateSamples.body(mandate.parent(), mandate.content(), Map.of()), "");
     for (String agent : List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2")) {
@@ -89,6 +95,25 @@ class MandateApiTest {
   private static HttpResponse<String> range(List<String> entries) throws Exception {
     return api.send(
         REQUESTS + "/range?wait=30", "{\"entries\":[" + String.join(",", entries) + "]}", "");
+  }
+
+  /** Here the history cannot answer at all. In use, it is too slow for a batch's entries. */
+  @Test
+  void aRingWithOldArchivesSignsEntriesWithoutTheHistory(@TempDir Path folder) throws Exception {
+    Files.createFile(folder.resolve("archive-20200101T000000Z-0123456789abcdef.journal"));
+    Files.createFile(folder.resolve(RequestHistory.FOLDER));
+    ApiFixture old = new ApiFixture(RING, new byte[1], folder, "agents-1", "agents-2", "agents-3");
+    try {
+      assertThat(old.send(REQUESTS + "/" + "0".repeat(64), "", "").body()).contains("history");
+      Mandate batch = samples.batch(2);
+      approved(old, batch);
+
+      JsonNode signed = json(old.send(REQUESTS + "?wait=30", entry(batch, 0, 0), ""));
+
+      assertThat(signed.get("state").asText()).isEqualTo("signed");
+    } finally {
+      old.end();
+    }
   }
 
   @Test
