@@ -56,7 +56,7 @@ public final class PinnedSslEngineProvider implements SSLEngineProvider {
 
   @Override
   public SSLEngine createClientSSLEngine(String hostname, int port) {
-    moved.watch(hostname);
+    moved.watch(hostname, port);
     return tls.client(hostname, port);
   }
 

@@ -13,7 +13,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,15 +24,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** A device connects to a coordinator that never answers, like a host that has vanished. */
 class MovedHostsTest {
   private static final int ENOUGH_LOOKUPS = 10;
+  private static final InetAddress FORMER = InetAddress.getLoopbackAddress();
 
   /** Long enough that Akka never closes the connection itself. */
   private static final String PATIENT = "akka.remote.artery.advanced.handshake-timeout = 1 h";
 
   private final AtomicInteger lookups = new AtomicInteger();
-  private volatile List<String> addresses = List.of("127.0.0.1");
+  private volatile List<InetAddress> addresses = List.of(FORMER);
+  private volatile boolean formerHostRuns;
 
   @Test
-  void aConnectionEndsOnlyWhenItsNameHasNoneOfItsFormerAddresses(@TempDir Path folder)
+  void aConnectionEndsOnlyWhenItsNameHasMovedAndItsHostIsGone(@TempDir Path folder)
       throws IOException {
     try (LoopbackCluster nodes = new LoopbackCluster(folder, "localhost");
         ServerSocket server =
@@ -42,16 +43,19 @@ class MovedHostsTest {
                 .createServerSocket(
                     nodes.address(COORDINATOR).port(), 10, InetAddress.getByName("localhost"))) {
       server.setSoTimeout((int) TIMEOUT.toMillis());
-      nodes.movedHosts(new MovedHosts(host -> resolve(), Duration.ofMillis(20)));
+      nodes.movedHosts(new MovedHosts(new ScriptedNetwork(), Duration.ofMillis(20)));
       nodes.start(DEVICE, PATIENT, Behaviors.empty());
+      InetAddress other = InetAddress.getByName("127.0.0.2");
 
       try (Socket former = accepted(server)) {
-        answer("127.0.0.1");
+        answer(FORMER);
         answer();
-        answer("127.0.0.2", "127.0.0.1");
+        answer(other, FORMER);
+        formerHostRuns = true;
+        answer(other);
         assertThat(OpenSockets.isClosed(former)).isFalse();
 
-        addresses = List.of("127.0.0.2");
+        formerHostRuns = false;
         OpenSockets.awaitAtMost(0, List.of(former));
       }
       awaitNewConnection(server);
@@ -75,22 +79,24 @@ class MovedHostsTest {
     return socket;
   }
 
-  private void answer(String... next) {
+  /** Gives this answer to several lookups. */
+  private void answer(InetAddress... next) {
     addresses = List.of(next);
     int enough = lookups.get() + ENOUGH_LOOKUPS;
     LoopbackCluster.await("lookups of " + addresses, () -> lookups.get() >= enough);
   }
 
-  private InetAddress[] resolve() throws UnknownHostException {
-    List<String> now = addresses;
-    lookups.incrementAndGet();
-    if (now.isEmpty()) {
-      throw new UnknownHostException("the resolver is down");
+  private final class ScriptedNetwork implements MovedHosts.Network {
+    @Override
+    public List<InetAddress> resolve(String host) {
+      List<InetAddress> now = addresses;
+      lookups.incrementAndGet();
+      return now;
     }
-    InetAddress[] all = new InetAddress[now.size()];
-    for (int i = 0; i < all.length; i++) {
-      all[i] = InetAddress.getByName(now.get(i));
+
+    @Override
+    public boolean accepts(InetAddress address, int port) {
+      return formerHostRuns && address.equals(FORMER);
     }
-    return all;
   }
 }

@@ -1,7 +1,10 @@
 package io.countersign.deploy.cluster.internal;
 
 import akka.actor.ActorSystem;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Collections;
@@ -11,74 +14,100 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes outbound connections whose host name now has other addresses, so that Artery connects to
- * the new host. A host that vanished resets no connection, and TCP gives up only after about 15
- * minutes. Thread-safe.
+ * Closes outbound connections to a host that vanished and whose name has moved, so that Artery
+ * connects to the new host. A host that vanished resets no connection, and TCP gives up only after
+ * about 15 minutes.
+ *
+ * <p>A connection stays while one of its name's first addresses accepts connections. So neither a
+ * rotating nor a forged DNS answer cuts a working link. Thread-safe.
  */
 public final class MovedHosts {
   private static final Logger LOG = LoggerFactory.getLogger(MovedHosts.class);
   private static final String BLOCKING = "akka.actor.default-blocking-io-dispatcher";
+  private static final int CONNECT_MILLIS = 5000;
 
-  private final Resolver resolver;
+  /** Each probe costs the peer a connection, so they are rarer than lookups. */
+  private static final int INTERVALS_PER_PROBE = 6;
+
+  private final Network network;
   private final Duration interval;
 
-  /** A host name resolver, which may block. */
-  @FunctionalInterface
-  public interface Resolver {
-    InetAddress[] addresses(String host) throws UnknownHostException;
+  /** The lookups and probes, which may block. */
+  public interface Network {
+    /** Returns no address if the resolver fails. */
+    List<InetAddress> resolve(String host);
+
+    boolean accepts(InetAddress address, int port);
   }
 
-  public MovedHosts(Resolver resolver, Duration interval) {
-    this.resolver = resolver;
+  private record Link(TlsConnection connection, String host, int port) {}
+
+  public MovedHosts(Network network, Duration interval) {
+    this.network = network;
     this.interval = interval;
   }
 
   /** Uses the system's resolver, whose answers Java caches for 30 seconds. */
   public static MovedHosts bySystemResolver() {
-    return new MovedHosts(InetAddress::getAllByName, Duration.ofSeconds(5));
+    return new MovedHosts(new SystemNetwork(), Duration.ofSeconds(5));
   }
 
   /** Watches the connection for which Akka is creating a client engine, until it ends. */
-  public void watch(String host) {
+  public void watch(String host, int port) {
     if (!host.startsWith("[") && !IPAddress.isValid(host)) {
-      TlsConnection.current().ifPresent(one -> schedule(Duration.ZERO, one, host, List.of()));
+      TlsConnection.current()
+          .ifPresent(one -> schedule(Duration.ZERO, new Link(one, host, port), List.of()));
     }
   }
 
-  private void schedule(
-      Duration delay, TlsConnection connection, String host, List<InetAddress> first) {
-    ActorSystem system = connection.system();
-    var unused =
-        system
-            .scheduler()
-            .scheduleOnce(
-                delay, () -> check(connection, host, first), system.dispatchers().lookup(BLOCKING));
+  private void schedule(Duration delay, Link link, List<InetAddress> first) {
+    ActorSystem system = link.connection().system();
+    if (!link.connection().isClosed()) {
+      var unused =
+          system
+              .scheduler()
+              .scheduleOnce(delay, () -> check(link, first), system.dispatchers().lookup(BLOCKING));
+    }
   }
 
   /**
    * @param first the addresses that the name first had, or none before the resolver has answered
    */
-  private void check(TlsConnection connection, String host, List<InetAddress> first) {
-    List<InetAddress> now = resolve(host);
-    if (connection.isClosed()) {
+  private void check(Link link, List<InetAddress> first) {
+    if (link.connection().isClosed()) {
       return;
     }
+    List<InetAddress> now = network.resolve(link.host());
     if (first.isEmpty()) {
-      schedule(interval, connection, host, now);
+      schedule(interval, link, now);
     } else if (now.isEmpty() || !Collections.disjoint(first, now)) {
-      schedule(interval, connection, host, first);
+      schedule(interval, link, first);
+    } else if (first.stream().anyMatch(address -> network.accepts(address, link.port()))) {
+      schedule(interval.multipliedBy(INTERVALS_PER_PROBE), link, first);
     } else {
-      LOG.info("{} is now at {}: connecting there", host, now.get(0).getHostAddress());
-      connection.abort(host + " has another address now");
+      LOG.info("{} is now at {}: connecting there", link.host(), now.get(0).getHostAddress());
+      link.connection().abort(link.host() + " has another address now");
     }
   }
 
-  /** Returns no address if the resolver fails, which must not cost a working connection. */
-  private List<InetAddress> resolve(String host) {
-    try {
-      return List.of(resolver.addresses(host));
-    } catch (UnknownHostException e) {
-      return List.of();
+  private static final class SystemNetwork implements Network {
+    @Override
+    public List<InetAddress> resolve(String host) {
+      try {
+        return List.of(InetAddress.getAllByName(host));
+      } catch (UnknownHostException e) {
+        return List.of();
+      }
+    }
+
+    @Override
+    public boolean accepts(InetAddress address, int port) {
+      try (Socket probe = new Socket()) {
+        probe.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
+        return true;
+      } catch (IOException e) {
+        return false;
+      }
     }
   }
 }
