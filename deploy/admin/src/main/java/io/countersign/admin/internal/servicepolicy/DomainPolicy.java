@@ -89,14 +89,15 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
     Deadline deadline = Deadline.after(Collections.min(List.of(LOADING, updater.timeout())));
     for (Ring.Party service : updater.ring().servicesOf(domain.name())) {
       String node = service.name();
-      boolean loaded =
-          updater.folder().nodeNames().contains(node)
-              && ServiceHealth.awaitPolicy(updater.folder(), node, domain.policySerial(), deadline);
-      updater.progress(
-          loaded
-              ? node + " has loaded it"
-              : "to see whether %s has loaded it, run: countersign service status --node %s"
-                  .formatted(node, node));
+      String check = "countersign service status --node " + node;
+      if (!updater.folder().nodeNames().contains(node)) {
+        updater.progress("to see whether %s has loaded it, run: %s".formatted(node, check));
+      } else if (ServiceHealth.awaitPolicy(
+          updater.folder(), node, domain.policySerial(), deadline)) {
+        updater.progress(node + " has loaded it");
+      } else {
+        updater.progress("%s has not loaded it yet. To see why, run: %s".formatted(node, check));
+      }
     }
   }
 
