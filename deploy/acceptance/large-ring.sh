@@ -78,14 +78,17 @@ expect 0 "$countersign" admin formats --confirm "$(IFS=, && echo "cobalt,${idle[
 # 2. New keys arrive in two records; the next change is one small record; both commands can be repeated.
 expect 0 "$countersign" admin add-key "$work/keys.conf" --wait 180 2>"$work/said.log"
 said 'record 1 and 1 more have to be approved'
-expect 0 "$countersign" admin revoke d12 --wait 180 2>"$work/said.log"
-said 'record 3 of ring local is active'
-[ "$(wc -c <"$ring/client/records/000003.jws")" -lt 8192 ] || fail "the revocation is not small"
 expect 0 "$countersign" admin add-key "$work/keys.conf" 2>"$work/said.log"
-said 'record 3 of ring local already has this'
-expect 0 "$countersign" admin revoke d12 2>"$work/said.log"
-said 'record 3 of ring local already has this'
-say "four keys in two records, a revocation in $(wc -c <"$ring/client/records/000003.jws") bytes; repeated, both exit 0"
+said 'record 2 of ring local already has this'
+is_revoked() { "$countersign" admin revoke d12 --wait 5 || [ -f "$ring/client/records/000003.jws" ]; }
+until_true 180 is_revoked
+[ "$(wc -c <"$ring/client/records/000003.jws")" -lt 8192 ] || fail "the revocation is not small"
+# It stays pending, because the absent devices are enough for the 7-of-12 keys.
+expect 4 "$countersign" admin revoke d12 --wait 1 2>"$work/said.log"
+said 'record 3 of ring local \(is active\|already has this\)'
+said 'key main could still sign without this change'
+[ ! -e "$ring/client/records/000004.jws" ] || fail "a repeated command made a record"
+say "four keys in two records, a revocation in $(wc -c <"$ring/client/records/000003.jws") bytes; repeated, neither makes a record"
 
 # 3. A device that was absent catches up and signs with a new key; evidence and its log are verified offline.
 stop basalt
