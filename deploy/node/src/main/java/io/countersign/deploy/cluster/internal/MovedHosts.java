@@ -9,7 +9,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import org.bouncycastle.util.IPAddress;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +25,9 @@ public final class MovedHosts {
   private static final Logger LOG = LoggerFactory.getLogger(MovedHosts.class);
   private static final String BLOCKING = "akka.actor.default-blocking-io-dispatcher";
   private static final int CONNECT_MILLIS = 5000;
+
+  /** An IPv4 or IPv6 address, which cannot move. */
+  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
 
   /** Each probe costs the peer a connection, so they are rarer than lookups. */
   private static final int INTERVALS_PER_PROBE = 6;
@@ -54,7 +57,7 @@ public final class MovedHosts {
 
   /** Watches the connection for which Akka is creating a client engine, until it ends. */
   public void watch(String host, int port) {
-    if (!host.startsWith("[") && !IPAddress.isValid(host)) {
+    if (!ADDRESS.matcher(host).matches()) {
       TlsConnection.current()
           .ifPresent(one -> schedule(Duration.ZERO, new Link(one, host, port), List.of()));
     }
