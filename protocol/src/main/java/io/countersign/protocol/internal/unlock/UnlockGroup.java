@@ -70,6 +70,7 @@ public record UnlockGroup(
                 .filter(locked -> KeyType.of(locked) == KeyType.RSA)
                 .orElse(ring.swa())
                 .modulusBits(),
+            engine,
             random);
     try (Dealing dealing =
         new Dealer(engine, random).deal(primes, keepers.threshold(), Set.of(Family.ADD))) {
@@ -81,9 +82,9 @@ public record UnlockGroup(
     }
   }
 
-  private static ImportedKey generate(int bits, SecureRandom random) {
-    BigInteger p = prime(bits / 2, random);
-    BigInteger q = prime(bits / 2, random);
+  private static ImportedKey generate(int bits, SecretArithmetic engine, SecureRandom random) {
+    BigInteger p = prime(bits / 2, engine, random);
+    BigInteger q = prime(bits / 2, engine, random);
     BigInteger d = E.modInverse(p.subtract(BigInteger.ONE).multiply(q.subtract(BigInteger.ONE)));
     BigInteger none = BigInteger.ZERO;
     return ImportedKey.of(new RSAPrivateCrtKeySpec(p.multiply(q), E, d, p, q, none, none, none));
@@ -92,13 +93,13 @@ public record UnlockGroup(
   /**
    * Returns a number, 3 modulo 4, that passes Fermat's test. {@link ImportedKey} tests it fully.
    */
-  private static BigInteger prime(int bits, SecureRandom random) {
+  private static BigInteger prime(int bits, SecretArithmetic engine, SecureRandom random) {
     while (true) {
       BigInteger p =
           new BigInteger(bits, random).setBit(bits - 1).setBit(bits - 2).setBit(1).setBit(0);
       if (SMALL_PRIMES.mod(p).gcd(p).equals(BigInteger.ONE)
           && !p.mod(E).equals(BigInteger.ONE)
-          && BigInteger.TWO.modPow(p, p).equals(BigInteger.TWO)) {
+          && engine.powPublic(BigInteger.TWO, p, p).equals(BigInteger.TWO)) {
         return p;
       }
     }
