@@ -4,7 +4,8 @@
 . "$(dirname "$0")/lib.sh"
 RANDOM=$seed
 examples="$root/deploy/docs/examples"
-export JAVA_TOOL_OPTIONS="-Djava.io.tmpdir=$work/tmp"
+. "$root/deploy/acceptance/jit.sh"
+export JAVA_TOOL_OPTIONS="-Djava.io.tmpdir=$work/tmp ${late_jit[*]}"
 mkdir "$work/tmp"
 
 # smaller NAME: the shipped file with smaller keys and ports of its own.

@@ -7,15 +7,8 @@ web=$root/deploy/acceptance/web
 softhsm=/usr/lib/softhsm/libsofthsm2.so
 # Every wait has this limit, in seconds. It only ends a step that hangs.
 limit=${LIMIT:-240}
-# The optimizing compiler pays only for what runs long, and for big numbers.
-late_jit=(-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=300000
-  -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.05'
-  '-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.05'
-  -XX:+UnlockDiagnosticVMOptions -XX:-C1Profile{Branches,Calls,VirtualCalls,InlinedCalls,Checkcasts})
-# Huge pages save a JVM some CPU time. Where there are none, Java would warn on its standard output.
-huge_pages=()
-if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=(-XX:+UseTransparentHugePages); fi
-late_jit+=("${huge_pages[@]}")
+# shellcheck source=deploy/acceptance/jit.sh
+. "$root/deploy/acceptance/jit.sh"
 export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]}
 # A node that reserves less address space has a smaller core.
 small_core=-XX:CompressedClassSpaceSize=96m
@@ -122,10 +115,11 @@ says() { tells "$@" || fail "exit $got, want $1 and '$2': ${*:3}: $(excerpt said
 must() { says 0 '' "$@"; }
 # soon STATUS PATTERN COMMAND...: as says, for a state that the ring reaches by itself.
 soon() {
-  local end=$((SECONDS + limit))
-  until tells "$@"; do
+  local end=$((SECONDS + limit)) began
+  until began=${EPOCHREALTIME//[.,]/} && tells "$@"; do
     [ "$SECONDS" -lt "$end" ] || fail "still exit $got, want $1 and '$2': ${*:3}: $(excerpt said)"
-    sleep 0.5
+    # A costly look takes the processor from the nodes that it waits for.
+    if ((${EPOCHREALTIME//[.,]/} - began > 300000)); then sleep 1.5; else sleep 0.5; fi
   done
 }
 # eventually COMMAND...

@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# Options with which the checks' short-lived JVMs use less CPU time.
+# The optimizing compiler pays only for what runs long, and for big numbers.
+late_jit=(-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=300000
+  -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.05'
+  '-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.05'
+  -XX:+UnlockDiagnosticVMOptions -XX:-C1Profile{Branches,Calls,VirtualCalls,InlinedCalls,Checkcasts})
+# Huge pages save a JVM some CPU time. Where there are none, Java would warn on its standard output.
+huge_pages=()
+if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=(-XX:+UseTransparentHugePages); fi
+late_jit+=("${huge_pages[@]}")
