@@ -12,6 +12,10 @@
   <name>Countersign: deploy</name>
   <description>The main class, the packages, and the tests that span modules</description>
 
+  <properties>
+    <!-- Nothing is built beside this module: its tests have both cores, and some wait for processes. -->
+    <forkCount>3</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.countersign</groupId>
@@ -66,8 +70,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Nothing is built beside this module: its tests have both cores, and some wait for processes. -->
-          <forkCount>3</forkCount>
           <!-- The longest tests are in manual and ring. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>

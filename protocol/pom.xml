@@ -11,6 +11,10 @@
   <artifactId>protocol</artifactId>
   <name>Countersign: protocol</name>
 
+  <properties>
+    <!-- Nothing is built beside this module: its tests have both cores. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>net.java.dev.jna</groupId>
@@ -59,13 +63,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Nothing is built beside this module: its tests have both cores. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

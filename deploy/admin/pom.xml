@@ -13,6 +13,10 @@
   <name>Countersign: admin</name>
   <description>The library that changes a ring, approves, backs up and installs releases</description>
 
+  <properties>
+    <!-- Nothing is built beside this module: its tests have both cores. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.countersign</groupId>
@@ -52,13 +56,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Nothing is built beside this module: its tests have both cores. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

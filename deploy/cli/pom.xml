@@ -13,6 +13,10 @@
   <name>Countersign: cli</name>
   <description>The countersign command</description>
 
+  <properties>
+    <!-- Nothing is built beside this module: its tests have both cores, and some wait for processes. -->
+    <forkCount>3</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.countersign</groupId>
@@ -46,13 +50,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Nothing is built beside this module: its tests have both cores, and some wait for processes. -->
-          <forkCount>3</forkCount>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>

@@ -13,6 +13,10 @@
   <name>Countersign: lab</name>
   <description>The simulator, fault-injection drills and benchmarks. Never on the class path of a node</description>
 
+  <properties>
+    <!-- Nothing is built beside this module: its tests have both cores, and some wait for processes. -->
+    <forkCount>3</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.countersign</groupId>
@@ -38,8 +42,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Nothing is built beside this module: its tests have both cores, and some wait for processes. -->
-          <forkCount>3</forkCount>
           <!-- Simulated nodes are broken on purpose, and say so all the time. -->
           <argLine>-XX:+UseSerialGC ${tests.machine} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early} -Dcountersign.log=OFF</argLine>
         </configuration>

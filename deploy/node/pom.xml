@@ -13,6 +13,10 @@
   <name>Countersign: node</name>
   <description>Everything that a node runs: configuration, TLS, cluster membership, guard and start-up</description>
 
+  <properties>
+    <!-- Nothing is built beside this module: its tests have both cores, and many wait for a cluster. -->
+    <forkCount>4</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.countersign</groupId>
@@ -104,13 +108,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Nothing is built beside this module: its tests have both cores, and many wait for a cluster. -->
-          <forkCount>4</forkCount>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

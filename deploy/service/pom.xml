@@ -13,6 +13,10 @@
   <name>Countersign: service</name>
   <description>The crypto service: policy, logon, keys and operations for applications</description>
 
+  <properties>
+    <!-- Nothing is built beside this module: its tests have both cores. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.countersign</groupId>
@@ -41,15 +45,4 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Nothing is built beside this module: its tests have both cores. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>
