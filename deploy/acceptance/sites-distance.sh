@@ -60,7 +60,10 @@ measure_distance() {
   stage "nothing timed out, flapped or disarmed with $round_trip_ms ms of round trip and 1 % loss"
 }
 
-has_signed() { [ "$(wc -l <"$work/steady")" -ge "$1" ]; }
+has_signed() {
+  kill -0 "$signing" || fail "signing has stopped: $(tail "$work/steady.log")"
+  [ "$(wc -l <"$work/steady")" -ge "$1" ]
+}
 # time_loss WHAT COMMAND...: runs the command while Ada signs steadily. Every signature must arrive.
 time_loss() {
   local signing

@@ -72,6 +72,7 @@ cut_off_serving() {
   await_up fra ams par
   until_true 300 two_stand_by
   until_true 300 is_replicated
+  [ "$(primary)" != "$1" ] || fail "$1 has returned as the primary database, so what was written without it is lost"
   stage "the ring signed without $1, which is back"
 }
 
