@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
-import org.bouncycastle.crypto.digests.SHA256Digest;
 
 /**
  * A stored certificate, CRL or chain. Its stored form is one byte with the version, the request id,
@@ -55,10 +54,6 @@ public record CaEntry(Octets request, Octets der) {
 
   /** Hashes all but the place of the hash. */
   private static byte[] hash(byte[] stored) {
-    SHA256Digest digest = new SHA256Digest();
-    digest.update(stored, 0, stored.length - HASH_BYTES);
-    byte[] hash = new byte[HASH_BYTES];
-    digest.doFinal(hash, 0);
-    return hash;
+    return Octets.of(Arrays.copyOf(stored, stored.length - HASH_BYTES)).sha256().toByteArray();
   }
 }

@@ -159,8 +159,8 @@ public final class CrlExchange {
   private final InstantSource clock;
   private final Map<String, Device> devices = new ConcurrentHashMap<>();
 
-  /** The CRL that was read last. All devices are compared with the same, and it may be large. */
-  private volatile SoftReference<Optional<Stored>> parsed = new SoftReference<>(Optional.empty());
+  /** Each key's CRL as last read. All devices are compared with the same, and it may be large. */
+  private final Map<String, SoftReference<Stored>> parsed = new ConcurrentHashMap<>();
 
   /**
    * @param clock monotonic
@@ -283,13 +283,13 @@ public final class CrlExchange {
     if (entry.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Stored> known = parsed.get();
-    if (known != null && known.map(Stored::entry).equals(entry)) {
+    Optional<Stored> known = Optional.ofNullable(parsed.get(key.name())).map(SoftReference::get);
+    if (known.map(Stored::entry).equals(entry)) {
       return known;
     }
     Optional<Stored> read =
         entry.map(crl -> new Stored(crl, CrlContents.of(SignedDer.of(crl.der()).content())));
-    parsed = new SoftReference<>(read);
+    read.ifPresent(crl -> parsed.put(key.name(), new SoftReference<>(crl)));
     return read;
   }
 
