@@ -16,16 +16,19 @@ public final class Vaults {
 
   private Vaults() {}
 
-  /** Returns true if a passphrase that opens one share file of a directory opens them all. */
-  public static boolean hasOnlyOne(Path folder) throws IOException {
+  /**
+   * Returns a value for each vault that has share files with this prefix in a directory. A
+   * passphrase that opens one file of a vault opens them all.
+   */
+  public static Set<ByteBuffer> of(Path folder, String prefix) throws IOException {
     Set<ByteBuffer> headers = new HashSet<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.share")) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, prefix + "*.share")) {
       for (Path file : files) {
         try (InputStream in = Files.newInputStream(file)) {
           headers.add(ByteBuffer.wrap(in.readNBytes(COMMON_BYTES)));
         }
       }
     }
-    return headers.size() == 1;
+    return headers;
   }
 }

@@ -32,10 +32,12 @@ class VaultsTest {
   @Test
   void noticesAShareOfAnotherVault() throws IOException {
     writeVault(0, 1);
-    assertThat(Vaults.hasOnlyOne(folder)).isTrue();
+    assertThat(Vaults.of(folder, "")).hasSize(1);
 
     writeVault(2);
-    assertThat(Vaults.hasOnlyOne(folder)).isFalse();
+    assertThat(Vaults.of(folder, "")).hasSize(2);
+    assertThat(Vaults.of(folder, "0")).isEqualTo(Vaults.of(folder, "1"));
+    assertThat(Vaults.of(folder, "2")).hasSize(1).isNotEqualTo(Vaults.of(folder, "1"));
   }
 
   @Test
@@ -46,6 +48,6 @@ class VaultsTest {
     file[lastOfCheckValue] ^= 1;
     Files.write(folder.resolve("1.share"), file);
 
-    assertThat(Vaults.hasOnlyOne(folder)).isFalse();
+    assertThat(Vaults.of(folder, "")).hasSize(2);
   }
 }

@@ -17,13 +17,16 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -85,6 +88,7 @@ final class SharesAndCardsCheck {
     List<String> held = new ArrayList<>();
     List<String> locked = new ArrayList<>();
     List<String> missed = new ArrayList<>();
+    Set<ByteBuffer> opened = new HashSet<>();
     try (Passphrase passphrase = device.passphrase().open()) {
       for (Ring.KeySet key : ring.keysOf(name)) {
         if (ShareVault.isLocked(device.shares(), key.name())) {
@@ -97,8 +101,10 @@ final class SharesAndCardsCheck {
             missed.add(key.name());
             continue;
           }
-          // Each derivation is a run of scrypt, and a device usually has one vault for all shares.
-          if (held.isEmpty() || !Vaults.hasOnlyOne(device.shares())) {
+          // Each derivation is a run of scrypt, and the keys of one ceremony share a vault.
+          Set<ByteBuffer> vaults =
+              Vaults.of(device.shares(), key.name() + "-" + record.family().label() + "-");
+          if (vaults.size() > 1 || opened.addAll(vaults) || held.isEmpty()) {
             ShareVault.vaultKey(device.shares(), key.name(), record, passphrase, Engines.best())
                 .close();
           }
