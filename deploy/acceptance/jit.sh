@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Options with which the checks' short-lived JVMs use less CPU time.
 # The optimizing compiler pays only for what runs long, and for big numbers.
-late_jit=(-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=300000
+late_jit=(-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=400000
   -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.05'
   '-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.05'
   -XX:+UnlockDiagnosticVMOptions -XX:-C1Profile{Branches,Calls,VirtualCalls,InlinedCalls,Checkcasts})

@@ -4,6 +4,8 @@
 . "$(dirname "${BASH_SOURCE[0]}")/hosts.sh"
 # shellcheck source=hosts-page.sh
 . "$(dirname "${BASH_SOURCE[0]}")/hosts-page.sh"
+# shellcheck source=jit.sh
+. "$root/deploy/acceptance/jit.sh"
 guides=$root/deploy/docs/guides
 # shellcheck disable=SC2034 # For those checks.
 page=$guides/three-sites.md
@@ -14,10 +16,12 @@ blank_host() {
   host_user "$1" user
 }
 
-# Java's optimizing compiler would take more time than the nodes.
+# Java's optimizing compiler would take more time than the nodes and commands.
 spare_the_compiler() {
-  on "$1" 'mkdir /etc/systemd/system/countersign@.service.d &&
-    printf "[Service]\nEnvironment=COUNTERSIGN_JAVA_OPTS=-XX:TieredStopAtLevel=1\n" >/etc/systemd/system/countersign@.service.d/jit.conf'
+  printf '[Service]\nEnvironment="COUNTERSIGN_JAVA_OPTS=-XX:TieredStopAtLevel=1 %s"\n' "${huge_pages[*]}" |
+    on "$1" 'mkdir /etc/systemd/system/countersign@.service.d && cat >/etc/systemd/system/countersign@.service.d/jit.conf'
+  echo "COUNTERSIGN_JAVA_OPTS=\"${late_jit[*]}\"" | on "$1" 'cat >>/etc/environment'
+  on "$1" 'echo "Defaults env_keep += COUNTERSIGN_JAVA_OPTS" >/etc/sudoers.d/jit'
 }
 # install_once HOST...: installs the package on one host, of which these are copies.
 install_once() {

@@ -9,7 +9,8 @@ softhsm=/usr/lib/softhsm/libsofthsm2.so
 limit=${LIMIT:-240}
 # shellcheck source=deploy/acceptance/jit.sh
 . "$root/deploy/acceptance/jit.sh"
-export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]}
+# A checkout's launcher reads the first, and a package's the second.
+export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]} COUNTERSIGN_JAVA_OPTS=${late_jit[*]}
 # A node that reserves less address space has a smaller core.
 small_core=-XX:CompressedClassSpaceSize=96m
 umask 077
@@ -307,10 +308,10 @@ run_node() {
   eventually test -s "$work/pids/$1"
 }
 keep_running() {
-  local status
+  local status options="-XX:TieredStopAtLevel=1 -XX:-UsePerfData $small_core ${huge_pages[*]}"
   trap - ERR
   for _ in $(seq 200); do
-    MALLOC_ARENA_MAX=2 COUNTERSIGN_CLIENT_OPTS="-XX:TieredStopAtLevel=1 -XX:-UsePerfData $small_core ${huge_pages[*]}" "${@:2}" &
+    MALLOC_ARENA_MAX=2 COUNTERSIGN_CLIENT_OPTS=$options COUNTERSIGN_JAVA_OPTS=$options "${@:2}" &
     echo $! >"$work/pids/$1"
     wait $! && status=0 || status=$?
     echo "$1 ended with $status"
