@@ -71,13 +71,14 @@ start_command_server() {
   local checkout=${LAUNCHER%/deploy/bin/countersign}
   mkdir "$COMMAND_SERVER" 2>/dev/null || return 0
   mkfifo "$COMMAND_SERVER/calls"
+  install -D -t "$COMMAND_SERVER/classes/io/countersign/deploy/cli" "$root"/deploy/target/test-classes/io/countersign/deploy/cli/CommandServer{,\$Redirect}.class
   (
     cd "$COMMAND_DIRECTORY" || exit
     java -Xmx1g -XX:+UseSerialGC "${late_jit[@]}" \
       --enable-native-access=ALL-UNNAMED --add-opens java.base/java.util=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 \
       "-XX:SharedArchiveFile=$checkout/deploy/target/countersign.jsa" "-Dcountersign.archive=$checkout/deploy/target/countersign.jsa" \
-      -Dcountersign.log=WARN -Dcountersign.log.form=text -cp "$(product_path "$checkout")" \
-      "$root/deploy/src/test/java/io/countersign/deploy/cli/CommandServer.java" "$COMMAND_SERVER/calls" >"$COMMAND_SERVER/log" 2>&1 3>&- &
+      -Dcountersign.log=WARN -Dcountersign.log.form=text -cp "$(product_path "$checkout"):$COMMAND_SERVER/classes" \
+      -XX:ArchiveRelocationMode=0 io.countersign.deploy.cli.CommandServer "$COMMAND_SERVER/calls" >"$COMMAND_SERVER/log" 2>&1 3>&- &
     echo $! >"$COMMAND_SERVER/pid"
   )
 }

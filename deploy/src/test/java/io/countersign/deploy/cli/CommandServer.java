@@ -3,6 +3,7 @@ package io.countersign.deploy.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -19,8 +20,8 @@ import java.util.Map;
 
 /**
  * A JVM that runs one command line after another for the end-to-end scenarios, because starting
- * Java costs more than most commands do. It is started as a source file on the class path of the
- * build under test, so that its software hash and its child processes are those of that build.
+ * Java costs more than most commands do. Its class path is that of the build under test, and then
+ * its own classes. It hides those, so that its software hash and child processes are that build's.
  *
  * <p>Each line of the named pipe that is its argument names a directory. That directory has the
  * files {@code arguments} and {@code environment}, whose entries end with NUL. The server writes
@@ -34,6 +35,8 @@ public final class CommandServer {
   private CommandServer() {}
 
   public static void main(String[] pipe) throws IOException, ReflectiveOperationException {
+    String path = System.getProperty("java.class.path");
+    System.setProperty("java.class.path", path.substring(0, path.lastIndexOf(File.pathSeparator)));
     Locale.setDefault(Locale.ROOT);
     System.setOut(new PrintStream(OUT, true, UTF_8));
     System.setErr(new PrintStream(ERR, true, UTF_8));
