@@ -6,7 +6,13 @@ requests=10
 run_test_build cobalt "liar $seed"
 await_up cobalt
 modes=(serial parallel)
-for n in $(seq $requests); do signs --mode "${modes[n % 2]}"; done
+# The coordinator avoids a slow device for a while, so only the requests that reach the liar count.
+lies() { grep -cs '' "$nodes/cobalt/run/lies.txt" || true; }
+has_lied_again() {
+  signs --mode "${modes[$1 % 2]}"
+  [[ $(lies) -ge $1 ]]
+}
+for n in $(seq $requests); do eventually has_lied_again "$n"; done
 entries coordinator | jq -r 'select(.kind == "culprit-found") | .body.device' | sort | uniq -c >culprits
 has culprits ' cobalt$'
 [ "$(wc -l <culprits)" -eq 1 ] || fail "an honest device was blamed: $(cat culprits)"
