@@ -29,6 +29,9 @@ kill -9 $adding
 wait $adding 2>/dev/null || true
 must "$countersign" key add keys.conf --wait "$limit"
 absent "$ceremony"
+# The first 41 bytes of a share file name its vault.
+vaults=$(for share in "$nodes"/amber/shares/*.share; do head -c 41 "$share" | sha256sum; done | sort -u | wc -l)
+[ "$vaults" -eq 1 ] || fail "amber needs $vaults runs of scrypt to start"
 for mode in parallel serial; do signs_with pair --mode $mode --evidence; done
 cp "$file" "$work/signed-by-pair" && cp "$file.sig" "$work/signed-by-pair.sig" && cp "$file.evidence" "$work/signed-by-pair.evidence"
 

@@ -77,13 +77,25 @@ public final class SeatWorker {
    *     must not until the device stores its shares
    * @param passphrase a file whose first line is the share passphrase
    * @param source gives the passphrase instead of that file
+   * @param earlierShares the directory of the shares that the device already has
    */
   public record Places(
       String name,
       Path secrets,
       Path shares,
       Path passphrase,
-      Optional<Supplier<Passphrase>> source) {
+      Optional<Supplier<Passphrase>> source,
+      Optional<Path> earlierShares) {
+    /** Creates the places of a device that has no shares yet. */
+    public Places(
+        String name,
+        Path secrets,
+        Path shares,
+        Path passphrase,
+        Optional<Supplier<Passphrase>> source) {
+      this(name, secrets, shares, passphrase, source, Optional.empty());
+    }
+
     /** Creates the places of a device whose passphrase is in the file. */
     public Places(String name, Path secrets, Path shares, Path passphrase) {
       this(name, secrets, shares, passphrase, Optional.empty());

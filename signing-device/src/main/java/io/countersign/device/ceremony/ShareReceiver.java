@@ -85,7 +85,7 @@ final class ShareReceiver {
     discard(part);
     try (SeatSecrets secrets = SeatSecrets.read(places.secrets());
         AgreementKey own = secrets.key();
-        VaultKey vault = ShareSealing.newVault(passphrase, cost, engine)) {
+        VaultKey vault = vault(passphrase)) {
       for (PlanKey key : keys()) {
         if (key.hasDealer()) {
           write(part, key, own, vault);
@@ -103,6 +103,23 @@ final class ShareReceiver {
       }
     }
     DurableFiles.move(part, places.shares());
+  }
+
+  /** Further keys join the device's vault, because each vault costs a run of scrypt at start-up. */
+  private VaultKey vault(Passphrase passphrase) throws IOException {
+    if (places.earlierShares().isPresent()) {
+      try {
+        return ShareVault.sealingKey(places.earlierShares().get(), passphrase, engine);
+      } catch (ShareFileException.Damaged | ShareFileException.NotReadable unusable) {
+        // The device reports that file. It need not keep the new key from being made.
+      } catch (ShareFileException.WrongPassphrase wrong) {
+        throw new IOException(
+            "the passphrase of %s does not open its shares in %s: put back the right one, then start this seat again"
+                .formatted(places.name(), places.earlierShares().get()),
+            wrong);
+      }
+    }
+    return ShareSealing.newVault(passphrase, cost, engine);
   }
 
   /** Deletes the remains of an interrupted run. */

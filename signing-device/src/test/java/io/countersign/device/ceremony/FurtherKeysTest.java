@@ -12,6 +12,7 @@ import io.countersign.protocol.ceremony.Said;
 import io.countersign.protocol.ceremony.Transcript;
 import io.countersign.protocol.ceremony.TranscriptCheck;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.engine.internal.Vaults;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -66,6 +67,22 @@ class FurtherKeysTest {
         .anyMatch(one -> one.startsWith("birch dealt release"))
         .anyMatch(one -> one.contains("further keys for ring test after its record 3"))
         .noneMatch(one -> one.contains("the swa key signed"));
+  }
+
+  @Test
+  void furtherSharesJoinTheVaultThatTheDeviceHas() throws IOException {
+    Simulation first = new Simulation(Fixture.further(), folder.resolve("first"), 5).run();
+    Path earlier = Files.createDirectories(folder.resolve("second/amber")).resolve("earlier");
+    Files.move(first.seat("amber").places().shares(), earlier);
+
+    Simulation second = new Simulation(Fixture.further(), folder.resolve("second"), 5).run();
+
+    assertThat(second.finished()).as(second.waitingFor()).isTrue();
+    assertThat(Vaults.of(second.seat("amber").places().shares(), ""))
+        .hasSize(1)
+        .isEqualTo(Vaults.of(earlier, ""));
+    assertThat(Vaults.of(second.seat("birch").places().shares(), ""))
+        .isNotEqualTo(Vaults.of(first.seat("birch").places().shares(), ""));
   }
 
   /** The device may still send a correct message, and it is too late for an objection. */

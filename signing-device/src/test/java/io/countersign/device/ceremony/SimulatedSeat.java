@@ -50,7 +50,9 @@ final class SimulatedSeat {
             name,
             home.resolve("ceremony.secrets"),
             home.resolve("shares"),
-            home.resolve("passphrase"));
+            home.resolve("passphrase"),
+            Optional.empty(),
+            Optional.of(home.resolve("earlier")).filter(Files::exists));
     this.core = new SeatCore(setup());
     this.state = core.begin(List.of()).state();
   }

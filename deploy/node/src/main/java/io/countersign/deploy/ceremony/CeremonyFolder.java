@@ -245,7 +245,8 @@ public record CeremonyFolder(RingFolder ring) {
           secrets(device),
           party.resolve(SHARES),
           existing.passphraseFile(),
-          Optional.of(existing.passphrase()::open));
+          Optional.of(existing.passphrase()::open),
+          Optional.of(existing.shares()));
     }
     Path passphrase = party.resolve("keys").resolve("shares.passphrase");
     return new SeatWorker.Places(device, secrets(device), party.resolve(SHARES), passphrase);
