@@ -19,6 +19,9 @@ final class ConfigPoller {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigPoller.class);
   private static final Duration EVERY = Duration.ofMillis(200);
 
+  /** Looking at the neighbours costs several system calls for each node on this machine. */
+  private static final int POLLS_PER_NEIGHBOUR_CHECK = 5;
+
   private final String self;
   private final OwnEntry own;
   private final RecordFolder folder;
@@ -26,6 +29,7 @@ final class ConfigPoller {
   private final Ring ring;
   private final RecordFolder.Sink sink;
   private long lastPoll = System.nanoTime();
+  private long polls;
   private String lastError = "";
 
   /**
@@ -65,15 +69,20 @@ final class ConfigPoller {
       return;
     }
     lastPoll = now;
-    read();
+    read(polls++ % POLLS_PER_NEIGHBOUR_CHECK == 0);
   }
 
   /** Applies new records. */
   void read() {
+    read(true);
+  }
+
+  private void read(boolean fromNeighbours) {
     try {
-      Optional<Ring.Next> received = neighbours.next(ring);
+      Optional<Ring.Next> received = fromNeighbours ? neighbours.next(ring) : Optional.empty();
       if (received.isPresent()) {
         folder.keep(received.get());
+        polls = 0; // The neighbour may have more.
       }
       if (folder.obey(ring, sink) > 0) {
         LOG.info("applied configuration record {}", ring.sequence());
