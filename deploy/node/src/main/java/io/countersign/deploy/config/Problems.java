@@ -160,11 +160,13 @@ public final class Problems {
 
   private boolean hasNone(Set<PosixFilePermission> unwanted, String what, Path path, String mode) {
     try {
-      if (!Files.getFileStore(path).supportsFileAttributeView(PosixFileAttributeView.class)) {
+      if (Files.getFileAttributeView(path, PosixFileAttributeView.class) == null) {
         return true; // A file system without POSIX modes relies on its own access control.
       }
       Set<PosixFilePermission> given = Files.getPosixFilePermissions(path);
-      if (given.stream().anyMatch(unwanted::contains)) {
+      // Finding the file store reads the table of mounts, so that comes last.
+      if (given.stream().anyMatch(unwanted::contains)
+          && Files.getFileStore(path).supportsFileAttributeView(PosixFileAttributeView.class)) {
         permission(
             what
                 + " "
