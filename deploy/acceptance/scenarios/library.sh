@@ -176,25 +176,27 @@ signs_with() {
 # start_load [OPTION...]: one document after another is signed and verified, in both modes, until stop_load.
 start_load() {
   rm -rf "$work/load"
-  mkdir "$work/load"
+  mkdir -p "$work/load/step"
   load "$@" >"$work/load/log" 2>&1 &
 }
 load() {
   local n modes=(parallel serial)
-  cd "$work/load" || return
+  cd "$work/load/step" || return
   for n in $(seq 500); do
-    [ ! -e enough ] || break
+    [ ! -e ../enough ] || break
     echo "load $n, $(next load)" >"$n"
-    if ! "${LOADER:-$countersign}" sign "$n" --mode "${modes[n % 2]}" --wait 600 "$@" ||
+    # It has a command server of its own.
+    if ! work=$work/load LAUNCHER=${LOADER:-$countersign} cs sign "$n" --mode "${modes[n % 2]}" --wait 600 "$@" ||
       ! openssl dgst -sha256 -verify "$public_key" -signature "$n.sig" "$n"; then
-      touch lost
+      touch ../lost
       break
     fi
     touch "$n.ok"
     # Leaves the processors to the change under test, unless the step waits for this.
-    for _ in $(seq 40); do [[ -e awaited || -e enough ]] || sleep 0.25; done
+    for _ in $(seq 40); do [[ -e ../awaited || -e ../enough ]] || sleep 0.25; done
   done
-  touch ended
+  work=$work/load stop_command_server
+  touch ../ended
 }
 load_count() { find "$work/load" -name '*.ok' | wc -l; }
 load_passed() { [ -e "$work/load/ended" ] || [ "$(load_count)" -gt "$1" ]; }
@@ -289,6 +291,14 @@ lose() {
   kill_nodes "$1"
   has said 'held down'
   mv "$nodes/$1" lost && rm -r lost
+}
+# role_of COORDINATOR: what it has last logged about its role, since its last start.
+role_of() { grep -aE 'Starting up|this coordinator (stands by|is now the active one)' "$nodes/$1/run/node.log" | tail -n 1; }
+# can_fail_over COORDINATOR...: one of the three is active, and the other two could take over.
+can_fail_over() {
+  local name
+  for name; do role_of "$name"; done | tee roles
+  [[ $(grep -c 'the active one' roles) == 1 && $(grep -c 'answers for the ring, at [0-9.:]*$' roles) == 2 ]]
 }
 pid_of() { cut -d' ' -f1 "$nodes/$1/run/pid"; }
 # entries NODE: its audit log.

@@ -23,14 +23,6 @@ shows() { jq -e "$1" body >/dev/null || fail "not $1: $(head -c 400 body)"; }
 refused() { answers "$1" "${@:3}" && shows ".code == \"$2\""; }
 health() { http /v1/health >/dev/null && jq -e "$1" body; }
 operate() { answers 200 "/v1/admin/$1" --config "$work/operator.conf" --data "${2:-}"; }
-# role_of COORDINATOR: what it has last logged about its role, since its last start.
-role_of() { grep -aE 'Starting up|this coordinator (stands by|is now the active one)' "$nodes/$1/run/node.log" | tail -n 1; }
-# One coordinator is active, and the other two could take over.
-can_fail_over() {
-  local n
-  for n in 1 2 3; do role_of coordinator-$n; done | tee roles
-  [[ $(grep -c 'the active one' roles) == 1 && $(grep -c 'answers for the ring, at [0-9.:]*$' roles) == 2 ]]
-}
 # logon NAME PASSWORD [STATUS]: leaves the token's header in the file NAME.
 logon() {
   jq -n --arg name "$1" --arg password "$2" '{$name, $password}' >credentials

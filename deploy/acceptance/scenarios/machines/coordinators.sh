@@ -6,6 +6,9 @@ must cs node configure coordinator --database-url "$db_url" --database-password-
 eventually has_records
 signs
 must cs node add second third --local --role coordinator --wait "$limit"
+separate second third
+eventually can_fail_over coordinator second third
+await_up amber basalt
 must cs lab drill coordinators --kills 1 --seed "$seed" # In both modes, which the key of the scenario 'service' lacks.
 kill_nodes coordinator
 signs

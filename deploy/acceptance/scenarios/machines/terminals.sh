@@ -12,7 +12,7 @@ done
 # People decide at amber and at cobalt, where nobody will. Machines answer at basalt.
 sed -i.machines -E 's/\{ agent = ("[a-z]+"), card = .*\}/{ agent = \1, policy = ask }/' "$nodes"/agents-{amber,cobalt}/node.conf
 sed -i 's/journal = journal/journal = journal, tokens = on/' "$nodes/coordinator/node.conf"
-# From here until the machine is lost, the nodes share a process, except those that a step kills.
+# From here on, the nodes share a process, except those that a step kills.
 own_process coordinator
 CREDENTIALS_DIRECTORY=$work/credentials says 0 'ONE PROCESS' cs up --one-process --wait 600
 

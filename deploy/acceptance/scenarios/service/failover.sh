@@ -8,7 +8,7 @@ says 0 '^1$' pg_sql "SELECT max(signatures) FROM
   (SELECT count(*) AS signatures FROM event_journal WHERE event_ser_manifest LIKE 'signed/%' GROUP BY persistence_id) AS requests"
 
 serving() { pg_sql 'SELECT coordinator FROM countersign_lease'; }
-eventually can_fail_over
+eventually can_fail_over coordinator-{1,2,3}
 first=$(serving)
 kill_nodes "$first"
 signs

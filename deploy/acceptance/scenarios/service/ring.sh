@@ -39,7 +39,7 @@ JAVA_TOOL_OPTIONS=$COUNTERSIGN_CLIENT_OPTS must "$countersign" ring create --bit
   --import-key own.enc --import-passphrase-file passphrase
 own_process coordinator-{1,2,3}
 must cs up --one-process --wait 600
-eventually can_fail_over
+eventually can_fail_over coordinator-{1,2,3}
 must cs up --one-process --service --wait 600
 grep '^ *countersign service do ' said >"$work/first-call"
 keep_public_key
