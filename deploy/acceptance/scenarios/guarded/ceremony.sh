@@ -78,4 +78,6 @@ truncate -s 4G huge
 must cs sign empty --wait "$limit"
 COLD=1 COUNTERSIGN_CLIENT_OPTS=-Xmx64m must cs sign huge --wait "$limit"
 verifies empty
-verifies huge
+# The SHA-256 of 4 GiB of zeros. To compute it would take as long as signing did.
+basenc --base16 -d <<<8479E43911DC45E89F934FE48D01297E16F51D17AA561D4D1C216B1AE0FCDDCA >huge.sha256
+must openssl pkeyutl -verify -pubin -inkey "$public_key" -pkeyopt digest:sha256 -in huge.sha256 -sigfile huge.sig

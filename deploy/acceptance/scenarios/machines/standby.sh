@@ -2,6 +2,7 @@
 # A standby takes over without custodians. A restore that is killed leaves nothing or everything.
 separate amber
 new_card spare
+cheapen spare
 with_cards spare
 await_up amber
 says 0 'amber is in' cs backup amber --standby "$work/people/spare.enrol" --accept-enrolments -o standby --wait "$limit"

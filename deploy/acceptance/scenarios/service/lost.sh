@@ -28,6 +28,7 @@ encrypts local:demo second.jwe
 [ "$(header second.jwe kid)" = "$(header "$work/shared.jwe" kid)" ] || fail "the label went back to $(header second.jwe kid)"
 
 new_cards north south
+cheapen north south
 must cs backup $node --custodians "$people/north.enrol,$people/south.enrol" --need 2 --accept-enrolments -o early
 jose jwk gen -i '{"kty": "oct", "bytes": 32}' -o supplied.jwk
 cs service key import-key --node $node >import.jwk
