@@ -1,9 +1,35 @@
 #!/usr/bin/env bash
-# Error Prone, NullAway, javac's warnings and Spotless accept the Java sources. They compile a copy, since other checks use this build.
+# Error Prone, NullAway, javac's warnings and Spotless accept the Java sources. They work on a copy, since other checks use this build.
+#
+# All sources of the commit below have passed. The linters read what has changed since, and every class that names a changed one.
+# They read everything with FULL=1, without that commit, or if Maven's files have changed. Move it only to a commit that passes so.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+passed=8bd45eedded9fc744992749105a62f55f360bd28
+
+files() { git -c core.quotePath=false ls-files --cached --others --exclude-standard -- "$@"; }
+changed() {
+  git -c core.quotePath=false diff --name-only --no-renames "$passed" -- "$@"
+  git -c core.quotePath=false ls-files --others --exclude-standard -- "$@"
+}
+# Prints the sources whose classes name a changed class, or a class in a package whose annotations have changed.
+dependents() {
+  local names
+  names=$(changed '*.java' | sed -n 's,.*/src/\(main\|test\)/java/\(.*\)\.java$,\2,p' | sed 's,package-info$,,')
+  [ -z "$names" ] || { grep -rlF --include='*.class' -- "$names" "${classes[@]}" || true; } |
+    sed -e 's,/target/classes/,/src/main/java/,' -e 's,/target/test-classes/,/src/test/java/,' -e 's,\(\$.*\)\?\.class$,.java,'
+}
+
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
-git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$copy"
+copy_files() { tar -c --ignore-failed-read --warning=no-failed-read --verbatim-files-from -T - | tar -x -C "$copy"; }
+if [ -n "${FULL:-}" ] || ! git cat-file -e "$passed^{commit}" 2>/dev/null || [ -n "$(changed '*pom.xml' .mvn)" ]; then
+  files | copy_files
+else
+  [ -d deploy/target/test-classes ] || { echo "the classes are not built: run 'mvn package -DskipTests', or set FULL=1" >&2 && exit 1; }
+  mapfile -t classes < <(compgen -G '*/target/*classes' && compgen -G 'deploy/*/target/*classes')
+  { files ':!*.java' && changed '*.java' && dependents && printf '%s\n' "${classes[@]}"; } | sort -u | copy_files
+fi
 cd "$copy"
+echo "   $(find . -name '*.java' | wc -l) sources"
 mvn --no-transfer-progress verify -Plint -DskipTests
