@@ -31,3 +31,4 @@ locks nightly 'arming; armed: basalt, cobalt; locked (2 of ada, bo, cy, dee): am
 approved key settings nightly --unlock file
 approved unlock nightly
 yields nightly
+eventually json 'all(.findings[]; .cause != "share-unusable")' cs status

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
@@ -45,6 +46,9 @@ import java.util.stream.IntStream;
  * Thread-safe.
  */
 public final class ShareVault implements AutoCloseable {
+  /** Orders the loading of shares and the changes to their files, which run on several threads. */
+  private static final AtomicLong TICKS = new AtomicLong();
+
   private final SecretArithmetic engine;
   private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
   private volatile Content content;
@@ -55,8 +59,8 @@ public final class ShareVault implements AutoCloseable {
    */
   private final Map<String, Held> staged = new ConcurrentHashMap<>();
 
-  /** True if share files have appeared since the shares were loaded. */
-  private volatile boolean outdated;
+  /** The tick at which share files last appeared. */
+  private final AtomicLong outdatedAt = new AtomicLong();
 
   private volatile Runnable onDisarm = () -> {};
 
@@ -67,9 +71,11 @@ public final class ShareVault implements AutoCloseable {
    * The loaded shares.
    *
    * @param wanted ids of the keys for which shares were expected
+   * @param begun the tick before the first file was read
    */
-  private record Content(Map<KeyId, Held> held, Set<KeyId> wanted, List<String> problems) {
-    private static final Content NONE = new Content(Map.of(), Set.of(), List.of());
+  private record Content(
+      Map<KeyId, Held> held, Set<KeyId> wanted, List<String> problems, long begun) {
+    private static final Content NONE = new Content(Map.of(), Set.of(), List.of(), 0);
 
     void erase() {
       held.values().forEach(share -> share.share().close());
@@ -87,11 +93,28 @@ public final class ShareVault implements AutoCloseable {
    * @param wanted ids of the keys for which shares were expected
    */
   ShareVault(SecretArithmetic engine, List<Held> shares, Set<KeyId> wanted, List<String> problems) {
+    this(engine, shares, wanted, problems, tick());
+  }
+
+  /**
+   * @param begun a {@link #tick} from before the first file was read
+   */
+  ShareVault(
+      SecretArithmetic engine,
+      List<Held> shares,
+      Set<KeyId> wanted,
+      List<String> problems,
+      long begun) {
     this.engine = engine;
     Map<KeyId, Held> held = new LinkedHashMap<>();
     shares.forEach(share -> held.put(share.record().keyId(), share));
     this.content =
-        new Content(Collections.unmodifiableMap(held), Set.copyOf(wanted), List.copyOf(problems));
+        new Content(
+            Collections.unmodifiableMap(held), Set.copyOf(wanted), List.copyOf(problems), begun);
+  }
+
+  static long tick() {
+    return TICKS.incrementAndGet();
   }
 
   /** Creates an empty vault, to be filled by {@link #arm}. */
@@ -131,12 +154,13 @@ public final class ShareVault implements AutoCloseable {
    * Returns true if the vault was loaded for exactly the keys that the configuration now assigns.
    */
   boolean isOf(Ring ring, String device) {
-    return !outdated && content.wanted().equals(wanted(ring, device));
+    Content loaded = content;
+    return loaded.begun() >= outdatedAt.get() && loaded.wanted().equals(wanted(ring, device));
   }
 
-  /** Makes {@link #isOf} false until the vault is armed again. */
+  /** Makes {@link #isOf} false until the vault has shares whose loading began after this call. */
   void outdate() {
-    outdated = true;
+    outdatedAt.accumulateAndGet(tick(), Math::max);
   }
 
   /** Sets what else to erase when the vault disarms or closes. No computation runs meanwhile. */
@@ -396,7 +420,6 @@ public final class ShareVault implements AutoCloseable {
     if (opened.engine != engine) {
       throw new IllegalArgumentException("the shares are in another engine");
     }
-    outdated = false;
     replace(opened.content, false);
   }
 

@@ -48,6 +48,7 @@ final class VaultOpener {
   }
 
   ShareVault open() {
+    long begun = ShareVault.tick();
     boolean done = false;
     try {
       Set<KeyId> wanted = ShareVault.wanted(ring, device);
@@ -61,7 +62,7 @@ final class VaultOpener {
       }
       ring.retiredKeys().forEach(this::destroy);
       done = true;
-      return new ShareVault(engine, opened, wanted, problems);
+      return new ShareVault(engine, opened, wanted, problems, begun);
     } finally {
       keys.forEach(VaultKey::close);
       if (!done) {

@@ -218,6 +218,23 @@ class ShareVaultTest {
     }
   }
 
+  /** A record starts a reload, and also makes a lock return its share files to the directory. */
+  @Test
+  void aReloadThatBeganBeforeFilesAppearedLeavesTheVaultOutdated() {
+    try (ShareVault vault = open()) {
+      ShareVault first = open();
+      ShareVault overtaken = open();
+      vault.outdate();
+
+      vault.arm(first);
+      assertThat(vault.isOf(Bench.RING, Bench.device(1))).isFalse();
+      vault.arm(open());
+      assertThat(vault.isOf(Bench.RING, Bench.device(1))).isTrue();
+      vault.arm(overtaken);
+      assertThat(vault.isOf(Bench.RING, Bench.device(1))).isFalse();
+    }
+  }
+
   @Test
   void aClosedVaultErasesWhatIsOpenedForItTooLate() {
     ShareVault vault = ShareVault.closed(Bench.ENGINE);
