@@ -7,6 +7,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 passed=8bd45eedded9fc744992749105a62f55f360bd28
 
+has_passed_commit() { git cat-file -e "$passed^{commit}" 2>/dev/null || git fetch --quiet origin "$passed"; }
 files() { git -c core.quotePath=false ls-files --cached --others --exclude-standard -- "$@"; }
 changed() {
   git -c core.quotePath=false diff --name-only --no-renames "$passed" -- "$@"
@@ -23,7 +24,7 @@ dependents() {
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 copy_files() { tar -c --ignore-failed-read --warning=no-failed-read --verbatim-files-from -T - | tar -x -C "$copy"; }
-if [ -n "${FULL:-}" ] || ! git cat-file -e "$passed^{commit}" 2>/dev/null || [ -n "$(changed '*pom.xml' .mvn)" ]; then
+if [ -n "${FULL:-}" ] || ! has_passed_commit || [ -n "$(changed '*pom.xml' .mvn)" ]; then
   files | copy_files
 else
   [ -d deploy/target/test-classes ] || { echo "the classes are not built: run 'mvn package -DskipTests', or set FULL=1" >&2 && exit 1; }
