@@ -1,7 +1,7 @@
 package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.internal.StateCache;
-import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.deploy.tls.TlsKeys;
@@ -9,7 +9,6 @@ import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.text.Causes;
@@ -231,13 +230,11 @@ public final class NodeKeys implements AutoCloseable {
       Ring ring =
           cache.isPresent()
               ? cache.get().load()
-              : Ring.pinned(
-                  TextFile.line(sources.recordFile(), Jws.MAX_CHARS), sources.recordPin());
+              : VerifiedRecords.load(sources.recordFile(), sources.recordPin());
       if (!ring.name().equals(sources.ring())) {
         problems.add(
             "the record is of ring " + ring.name() + ", the configuration says " + sources.ring());
       }
-      RecordFolder.beside(sources.recordFile()).obey(ring);
       return ring;
     } catch (EvidenceException | CheckFailed e) {
       problems.add(
