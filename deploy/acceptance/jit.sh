@@ -5,7 +5,11 @@ late_jit=(-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=20
   -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.05'
   '-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.05'
   -XX:+UnlockDiagnosticVMOptions -XX:-C1Profile{Branches,Calls,VirtualCalls,InlinedCalls,Checkcasts})
+# The interpreter is slow, so JVMs that outlive one command compile sooner than by default.
+early_jit=(-XX:Tier3InvocationThreshold=100 -XX:Tier3CompileThreshold=800 -XX:Tier3MinInvocationThreshold=30 -XX:Tier3BackEdgeThreshold=4000)
 # Huge pages save a JVM some CPU time. Where there are none, Java would warn on its standard output.
 huge_pages=()
 if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=(-XX:+UseTransparentHugePages); fi
 late_jit+=("${huge_pages[@]}")
+# shellcheck disable=SC2034 # For the checks.
+node_jit=("${late_jit[@]}" "${early_jit[@]}" -XX:C1MaxInlineSize=12)

@@ -7,4 +7,4 @@ cd "$(dirname "$0")/../.."
 # Each further JVM would compile the same code again. The scenarios still verify classes.
 # Its several JVMs would otherwise starve the scenario, whose nodes have deadlines.
 exec nice -n 3 mvn --no-transfer-progress verify -Dcountersign.ci=true -DforkCount=1 \
-  "-Dtests.machine=-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${huge_pages[*]}"
+  "-Dtests.machine=-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${huge_pages[*]} ${early_jit[*]}"

@@ -21,7 +21,7 @@ needs_a_process() {
 }
 
 # The processes of a ring and its ceremony inherit the options.
-[ "$1" != up ] || export JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} $COUNTERSIGN_CLIENT_OPTS"
+[ "$1" != up ] || export JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} $NODE_JIT"
 if needs_a_process "$@"; then exec "$LAUNCHER" "$@"; fi
 exec 4>"$COMMAND_SERVER/lock"
 flock --nonblock 4 || exec "$LAUNCHER" "$@" 4>&-

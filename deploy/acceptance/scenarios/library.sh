@@ -10,7 +10,7 @@ limit=${LIMIT:-240}
 # shellcheck source=deploy/acceptance/jit.sh
 . "$root/deploy/acceptance/jit.sh"
 # A checkout's launcher reads the first, and a package's the second.
-export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]} COUNTERSIGN_JAVA_OPTS=${late_jit[*]}
+export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]} COUNTERSIGN_JAVA_OPTS=${late_jit[*]} NODE_JIT=${node_jit[*]}
 # A node that reserves less address space has a smaller core.
 small_core=-XX:CompressedClassSpaceSize=96m
 umask 077
@@ -74,7 +74,7 @@ start_command_server() {
   install -D -t "$COMMAND_SERVER/classes/io/countersign/deploy/cli" "$root"/deploy/target/test-classes/io/countersign/deploy/cli/CommandServer{,\$Redirect}.class
   (
     cd "$COMMAND_DIRECTORY" || exit
-    java -Xmx1g -XX:+UseSerialGC "${late_jit[@]}" \
+    java -Xmx1g -XX:+UseSerialGC "${node_jit[@]}" \
       --enable-native-access=ALL-UNNAMED --add-opens java.base/java.util=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 \
       "-XX:SharedArchiveFile=$checkout/deploy/target/countersign.jsa" "-Dcountersign.archive=$checkout/deploy/target/countersign.jsa" \
       -Dcountersign.log=WARN -Dcountersign.log.form=text -cp "$(product_path "$checkout"):$COMMAND_SERVER/classes" \
@@ -319,7 +319,7 @@ run_node() {
   eventually test -s "$work/pids/$1"
 }
 keep_running() {
-  local status options="-XX:TieredStopAtLevel=1 -XX:-UsePerfData $small_core ${huge_pages[*]}"
+  local status options="-XX:TieredStopAtLevel=1 -XX:-UsePerfData $small_core ${huge_pages[*]} ${early_jit[*]}"
   trap - ERR
   for _ in $(seq 200); do
     MALLOC_ARENA_MAX=2 COUNTERSIGN_CLIENT_OPTS=$options COUNTERSIGN_JAVA_OPTS=$options "${@:2}" &

@@ -3,7 +3,8 @@
 new_card zoe
 cheapen zoe
 file=$(document)
-must java -XX:TieredStopAtLevel=1 -cp "$(product_path):$root/deploy/target/tools/*" "$root/deploy/docs/examples/AddPersonAndSign.java" \
+must java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-XX:SharedArchiveFile=$root/deploy/target/countersign.jsa" \
+  -cp "$(product_path):$root/deploy/target/tools/*" "$root/deploy/docs/examples/AddPersonAndSign.java" \
   "$COUNTERSIGN_HOME/rings/team" "$people/ring.connection" "$people"/{ada,fay}.card "$people/zoe.enrol" "$(words_of zoe)" "$file"
 has said 'zoe can approve'
 verifies "$file"
