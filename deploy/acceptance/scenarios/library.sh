@@ -280,6 +280,11 @@ own_process() {
   local node
   for node; do mkdir -p "$nodes/$node/run" && touch "$nodes/$node/run/own-process"; done
 }
+# no_own_process NODE...: they next start in the shared process, which costs a fraction of a new one.
+no_own_process() {
+  local node
+  for node; do rm -f "$nodes/$node/run/own-process"; done
+}
 # separate NODE...: those that run in the shared process restart with one of their own.
 separate() {
   local node

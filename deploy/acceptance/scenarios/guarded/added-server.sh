@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # A running device gets a message server. The three signers that are left then have one each, and pass serial hops to one another.
-rm -f "$nodes/cobalt/run/own-process" # Both run inside the supervisor.
+no_own_process cobalt # Both run inside the supervisor.
 says 3 'names no unrevoked device' cs node add emerald-server --local --role message-server --yes
 must cs node add cobalt-server --local --role message-server --yes
 eventually more cobalt 'listening for the message server' 0

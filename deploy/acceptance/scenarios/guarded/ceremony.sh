@@ -68,7 +68,7 @@ says 6 '' cs ring ceremony verify changed
 # Without lock-outs, each attack of the later steps is refused by the check that is meant for it.
 for device in "${devices[@]}"; do echo 'device.lock-out.failures = 0' >>"$nodes/$device/node.conf"; done
 for server in {amber,basalt}-server; do echo 'message-server.lock-out.failures = 0' >>"$nodes/$server/node.conf"; done
-own_process coordinator amber basalt cobalt emerald sat-1
+own_process coordinator amber basalt cobalt sat-1
 JAVA_TOOL_OPTIONS=$small_core must cs up --one-process --wait 600
 keep_public_key
 

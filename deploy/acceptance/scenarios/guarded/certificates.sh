@@ -54,6 +54,7 @@ stop_nodes cobalt dock coordinator
 mv "$nodes/cobalt/records" records
 says 64 '' timeout "$limit" "$countersign" node run --conf "$nodes/cobalt/node.conf"
 mv records "$nodes/cobalt/records"
+no_own_process coordinator
 start_nodes coordinator dock cobalt
 await_up cobalt dan
 signs

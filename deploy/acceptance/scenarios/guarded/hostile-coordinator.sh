@@ -3,7 +3,7 @@
 # that it would have seen one. The one device with lock-outs locks it out, and says so to the next coordinator.
 end_nodes coordinator
 sed -i 's/^device.lock-out.failures = 0/device.lock-out { failures = 5, first = 5 s }/' "$nodes/emerald/node.conf"
-restart_nodes emerald
+stop_and_start_nodes emerald
 eventually is_armed emerald
 run_test_build coordinator hostile
 eventually test -e "$nodes/coordinator/run/hostile.txt"

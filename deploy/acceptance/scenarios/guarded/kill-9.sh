@@ -38,6 +38,7 @@ for device in amber basalt cobalt; do
     | length > 0 and all(.[]; (map(.body.header // empty) | unique | length) < 2 and (map(.body.y // empty) | unique | length) < 2)' >/dev/null ||
     fail "$device answered one attempt in two ways"
 done
+no_own_process amber
 run_product amber amber-server
 end_nodes cobalt # The next step runs it.
 start_nodes dolomite

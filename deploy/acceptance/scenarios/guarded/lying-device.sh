@@ -18,5 +18,6 @@ has culprits ' cobalt$'
 [ "$(wc -l <culprits)" -eq 1 ] || fail "an honest device was blamed: $(cat culprits)"
 say "cobalt lied $(wc -l <"$nodes/cobalt/run/lies.txt") times, and was named $(awk '{ print $1 }' culprits) times"
 run_product cobalt
+own_process emerald # Later steps send it signals.
 start_nodes emerald
 await_up "${devices[@]}"

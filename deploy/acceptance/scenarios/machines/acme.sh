@@ -3,7 +3,7 @@
 remember "acme=$(free_address)" "publisher=$(free_address)" "resolver=$(free_address)" "challenges=$(free_address)"
 remember "directory=https://localhost:${acme#*:}/directory" "acme_tls=$nodes/../client/acme/acme/tls.pem"
 dns=$(free_address) alpn=$(free_address) site=$(free_address) fooled=$(free_address)
-start_nodes cobalt
+start_nodes basalt
 says 1 'no ACME key' cs serve acme --new-binding
 must cs up --acme --non-interactive --wait "$limit"
 # The trial's own address may be taken on this machine.

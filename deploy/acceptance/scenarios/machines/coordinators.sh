@@ -2,6 +2,7 @@
 # The only coordinator moves to PostgreSQL, two are added, and they serve without the first.
 use_postgres
 has_records() { [ "$(pg_sql 'SELECT count(*) FROM countersign_record')" -gt 0 ]; }
+own_process coordinator # From the restart that the next command causes.
 must cs node configure coordinator --database-url "$db_url" --database-password-file "$db_password"
 eventually has_records
 signs

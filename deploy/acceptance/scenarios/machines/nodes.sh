@@ -27,6 +27,7 @@ must cs node replace beat --local
 lose bots
 must cs node replace bots --local
 must cs node configure bots "${cards[@]}"
+no_own_process coordinator
 # bots is still joining, so it may get this record only as a file.
 must cs node replace coordinator --local --force
 signs_with pair

@@ -5,6 +5,8 @@ votes() { entries basalt | jq -s 'map(select(.kind == "vote")) | length'; }
 # True once the coordinator has recorded a head of basalt that comes after its part in a signature.
 is_witnessed() { [ "$(witnessed basalt)" -gt "$(entries basalt | jq -s 'map(select(.kind == "vote")) | last | .n')" ]; }
 
+separate coordinator
+await_up amber basalt cobalt
 # The snapshot misses a new TLS key of basalt, and a further record.
 kill -STOP "$(pid_of coordinator)"
 cp -a "$nodes/coordinator" snapshot
@@ -13,6 +15,7 @@ must cs ring renew basalt
 must cs member extend --days 900
 latest=$(cs status --format json | jq .record)
 kill_nodes coordinator
+no_own_process coordinator
 for part in log journal records; do rm -r "${nodes:?}/coordinator/$part" && cp -a snapshot/$part "$nodes/coordinator"; done
 start_nodes coordinator
 eventually json ".record == $latest" cs status
@@ -25,7 +28,6 @@ cp -a "$nodes/basalt/log" old-log
 signs
 eventually is_witnessed
 stop_nodes basalt
-own_process basalt # The next step kills it.
 rm -r "$nodes/basalt/log"
 mv old-log "$nodes/basalt/log"
 says 6 'truncated or rolled back' cs audit verify "$nodes/basalt" --witness "$nodes/coordinator"
@@ -41,6 +43,7 @@ grep -q 'node accept-rollback' said "$nodes/basalt/run/node.log" || fail "$(cat 
 [ "$(entries basalt | wc -l)" -eq "$halted_at" ] || fail "the halted device wrote to its log"
 [ "$(votes)" -eq "$votes_before" ] || fail "the restored device voted"
 
+own_process basalt # The next step kills it.
 must cs node accept-rollback basalt --reason 'disk failed' --yes
 says 0 '"kind":"node-rollback-accepted".*disk failed' entries basalt
 must cs sign "$waiting" --wait "$limit"

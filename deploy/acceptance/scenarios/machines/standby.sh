@@ -20,11 +20,11 @@ wait $restoring 2>/dev/null || true
 [ ! -e "$nodes/amber" ] || [ -f "$nodes/amber/restored" ] || fail "the killed restore left part of a device"
 says 0 'restored amber' cs "${takeover[@]}"
 absent "$staged"
-stop_nodes cobalt
+stop_nodes basalt
 signs
-start_nodes cobalt
+start_nodes basalt
 separate amber
-await_up amber cobalt
+await_up amber basalt
 
 # A hot standby follows a refresh with no new record of its own, keeps its last good file, and takes over by itself.
 says 1 'not a hot standby' cs backup restore standby/* "${cards[@]}" --when-down 1
@@ -46,5 +46,5 @@ eventually grep -q 'taking over' watch.log
 wait $watch || fail "$(cat watch.log)"
 has watch.log 'was not taken' 'restored amber'
 must json 'all(.kind != "hot-standby")' cs backup list
-stop_nodes cobalt
+stop_nodes basalt
 signs

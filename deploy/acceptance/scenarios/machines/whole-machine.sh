@@ -26,7 +26,6 @@ says 3 'other words' at north backup release restore.request --words "babab $wor
 says 3 'not a custodian' at spare backup release restore.request --words "$words"
 for name in north east; do says 0 $name.piece at $name backup release restore.request --words "$words"; done
 says 4 'backup restore confirm' cs backup restore usb/* --fingerprint "$pin" --piece north.piece --piece east.piece
-own_process coordinator
 must cs up --one-process --wait 600
 says '[345]' '' cs sign "$(document)" --wait 5
 says 0 'is active: restored' cs backup restore confirm --no-refresh --wait "$limit"
