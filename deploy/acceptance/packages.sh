@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The tarball and the Debian package are complete, and the tutorial works with the tarball. Needs `mvn -Pdist -DskipTests package`.
+# The tarball and the Debian package are complete. Needs `mvn -Pdist -DskipTests package`.
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/scenarios/library.sh"
 mkdir "$work/opt"
@@ -8,9 +8,6 @@ dpkg-deb -x "$root/deploy/target/countersign.deb" "$work/deb"
 unpacked=$(echo "$work"/opt/countersign-*)
 installed=$unpacked/bin/countersign
 [ "$("$installed" --version)" = "$("$work/deb/usr/bin/countersign" --version)" ] || fail "the packages have different versions"
-
-lintian --fail-on error "$root/deploy/target/countersign.deb" >"$work/lintian" 2>&1 &
-lintian=$!
 
 for jar in "$unpacked"/{lib,tools}/*.jar; do
   case $jar in *-SNAPSHOT.jar) continue ;; esac
@@ -48,7 +45,5 @@ bash -n "$work/deb/usr/share/bash-completion/completions/countersign" || fail "t
 
 say "every library has its notice and its hash, all links lead somewhere"
 
-CS=$installed bash "$root/deploy/acceptance/tutorial.sh" || fail "the tutorial with the tarball's launcher, or one of its guides"
-
-wait "$lintian" || fail "lintian: $(grep '^E:' "$work/lintian")"
+lintian --fail-on error "$root/deploy/target/countersign.deb" >"$work/lintian" 2>&1 || fail "lintian: $(grep '^E:' "$work/lintian")"
 say "lintian finds no error"

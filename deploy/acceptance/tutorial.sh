@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the commands of docs/start/tutorial.md, then those of the guides that use its ring, and compares their output with the pages.
-# CS may name another launcher for the tutorial, such as the tarball's. VERBOSE=1 shows all output, for updating a page.
+# `tutorial.sh tarball` follows the tutorial with the tarball's launcher, and CS may name any other. VERBOSE=1 shows all output, for updating a page.
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/scenarios/library.sh"
 # shellcheck source=page.sh
@@ -18,6 +18,10 @@ follow() (
 )
 
 launcher=$(realpath "${CS:-$countersign}")
+if [ "${1:-}" = tarball ]; then
+  tar -xzf "$(tarball)" -C "$work"
+  launcher=$(echo "$work"/countersign-*/bin/countersign)
+fi
 mkdir "$work/bin" "$work/step"
 cd "$work/step"
 COUNTERSIGN_HOME=$PWD/home
