@@ -74,9 +74,12 @@ keep_public_key
 
 # The example's key signs any file, and the client needs little memory for it.
 : >empty
-truncate -s 4G huge
+# On a disk, the kernel would fill 4 GiB of its cache with the zeros.
+zeros=$(mktemp /dev/shm/countersign-zeros.XXXXXX)
+trap 'rm "$zeros"' EXIT
+truncate -s 4G "$zeros"
 must cs sign empty --wait "$limit"
-COLD=1 COUNTERSIGN_CLIENT_OPTS=-Xmx64m must cs sign huge --wait "$limit"
+COLD=1 COUNTERSIGN_CLIENT_OPTS=-Xmx64m must cs sign "$zeros" --output huge.sig --wait "$limit"
 verifies empty
 # The SHA-256 of 4 GiB of zeros. To compute it would take as long as signing did.
 basenc --base16 -d <<<8479E43911DC45E89F934FE48D01297E16F51D17AA561D4D1C216B1AE0FCDDCA >huge.sha256
