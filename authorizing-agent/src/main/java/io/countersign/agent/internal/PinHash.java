@@ -1,5 +1,6 @@
 package io.countersign.agent.internal;
 
+import io.countersign.protocol.engine.internal.NativeArgon2;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,16 @@ public record PinHash(int memoryKib, int passes, int lanes, Octets salt) {
 
   /** Returns 32 bytes, which the caller wipes. */
   public byte[] derive(char[] pin) {
+    byte[] secret = normalized(pin);
+    try {
+      return NativeArgon2.derive(secret, salt.toByteArray(), memoryKib, passes, lanes, KEY_BYTES)
+          .orElseGet(() -> deriveInJava(secret));
+    } finally {
+      Arrays.fill(secret, (byte) 0);
+    }
+  }
+
+  byte[] deriveInJava(byte[] secret) {
     Argon2BytesGenerator argon2 = new Argon2BytesGenerator();
     argon2.init(
         new Argon2Parameters.Builder(Argon2Parameters.ARGON2_id)
@@ -43,14 +54,9 @@ public record PinHash(int memoryKib, int passes, int lanes, Octets salt) {
             .withParallelism(lanes)
             .withSalt(salt.toByteArray())
             .build());
-    byte[] secret = normalized(pin);
     byte[] key = new byte[KEY_BYTES];
-    try {
-      argon2.generateBytes(secret, key);
-      return key;
-    } finally {
-      Arrays.fill(secret, (byte) 0);
-    }
+    argon2.generateBytes(secret, key);
+    return key;
   }
 
   /** Returns UTF-8 in form NFC, because keyboards differ in how they compose accented letters. */
