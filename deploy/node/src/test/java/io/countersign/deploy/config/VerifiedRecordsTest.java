@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a process verifies equal copies of a ring's records once, and all others anew. */
+/** Checks that a process verifies equal copies of a ring's records once, and others in full. */
 @Isolated
 class VerifiedRecordsTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
