@@ -60,11 +60,11 @@ class JournalCompactionTest {
   void losesNothingThatIsWrittenMeanwhile() throws Exception {
     int events = 2_000;
     try (JournalFile journal = open(step -> {})) {
-      Journals.append(journal, Journals.write("old0", 1, 1));
+      Journals.append(journal, Journals.write("old0", 1, 1), Journals.write("new", 1, 1));
       CompletableFuture<Void> written =
           CompletableFuture.runAsync(
               () -> {
-                for (int n = 1; n <= events; n++) {
+                for (int n = 2; n <= events; n++) {
                   Journals.append(journal, Journals.write("new", n, 1));
                 }
               });
