@@ -5,7 +5,7 @@
 # The keys swa, main, ed and ca are locked by the people's cards. The key nightly is not, so it allows grants and plain delegation.
 steps=(
   cards ceremony approving ca batches unlocking rules held-cards delegation console pipeline accounts
-  lost-card leaver added-device replaced-device refresh restored-devices restored-coordinator lost-coordinator
+  lost-card leaver added-device refresh restored-devices lost-coordinator
   years-later tarball java-program
 )
 people=$work/people
@@ -72,7 +72,7 @@ after_step() {
   cp "$page" .
   people_sign "${page##*/}" --key main
   verifies "${page##*/}"
-  case $1 in ceremony | lost-card | replaced-device | restored-devices | years-later) people_sign_with_ed25519 ;; esac
+  case $1 in ceremony | lost-card | restored-devices | years-later) people_sign_with_ed25519 ;; esac
 }
 people_sign_with_ed25519() {
   [ -e "$work/ed.pem" ] || cs key public ed >"$work/ed.pem"

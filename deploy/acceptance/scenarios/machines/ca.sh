@@ -66,14 +66,17 @@ lacks served.crl BEGIN
 cat sub.crl ca.crl >both.crl
 says 1 'holds further CRLs' cs ca crl --key sub -o both.crl
 
-# The database goes back to a copy, and no file shows the last revocation. The devices refuse to forget it, and give it back.
+# The database goes back to a copy. Files that show the last revocation are not replaced. Without them, the devices refuse to forget it, and give it back.
 database=$(find "$nodes/coordinator/" -type d -name ca)
 cp -a "$database" copy
 says 0 'CRL 4, entries: 2' cs ca revoke --subject-key www.csr --key sub --reason key-compromise -o lost.crl --wait "$limit"
 has said 'certificates found: 1' 'www.example.com, 192.0.2.1'
 devices_know_crl lost.crl
 says 3 'ca:compromised-key.*make a new key pair' cs ca issue www.csr --key sub --profile server -o stolen.pem
+must cs ca ocsp www.pem --key sub -o answered --wait "$limit"
 cp -a copy/. "$database"
+says 6 'newest CRL does not, as after a restore' cs ca ocsp --all --key sub -o answered
+says 6 'is newer' cs ca crl --fetch --key sub -o lost.crl
 says 3 'ca:behind.*ca crl --recover --key sub' cs ca ocsp www.pem tsa.pem --key sub -o responses --wait "$limit"
 says 3 'ca:behind.*ca crl --recover --key sub' cs ca crl --key sub --wait "$limit"
 soon 2 'authority sub: the CA database is behind amber.*basalt.*cobalt' cs doctor

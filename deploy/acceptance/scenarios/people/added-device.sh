@@ -14,5 +14,14 @@ says 0 'start it' on dolomite join dolomite.welcome --fingerprint "$(fingerprint
 ln -s "$(directory_of dolomite)" "$nodes"
 run_from_package dolomite
 finished "${change[@]}"
-for key in swa main nightly ca; do has said "^key $key is in epoch .*: 3 of amber, basalt, cobalt, dolomite$"; done
+for key in swa main ed nightly; do has said "^key $key is in epoch .*: 3 of amber, basalt, cobalt, dolomite$"; done
 locks main 'request; locked (.*): amber, basalt, cobalt, dolomite'
+
+# Without amber, every signature needs the newcomer's shares.
+end_nodes amber
+file=$(document)
+people_sign "$file" --mode serial
+verifies "$file"
+people_sign_with_ed25519
+boot amber
+await_up amber

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # The only coordinator is lost with no backup. A member coordinates from a machine of their own, with new keys. People sign a document
 # through it, and then the record that lists it.
-holders=(basalt cobalt dolomite emerald)
+holders=(amber basalt cobalt dolomite)
 destroy hub
 says 2 'every coordinator is lost' cs status
 must cs node welcome --output ring.welcome

@@ -8,5 +8,5 @@ for name in ada fay; do says 0 'nothing is signed' at $name approve "$id" --yes;
 says 0 'key main is in epoch' cs key refresh main --wait "$limit"
 has said 'signed receipts'
 says 0 'writes records of version 4' cs ring formats
-must compgen -G "$nodes/emerald/shares/*.continuity"
-[ "$(copy_yields emerald)" = nightly ] || fail "a copy of emerald yields '$(copy_yields emerald)'"
+must compgen -G "$nodes/dolomite/shares/*.continuity"
+[ "$(copy_yields dolomite)" = nightly ] || fail "a copy of dolomite yields '$(copy_yields dolomite)'"

@@ -1,21 +1,21 @@
 # shellcheck shell=bash disable=SC2154
 # Two of the four devices are lost, so fewer than t remain. Custodians restore them on empty machines, with their locks.
-approved backup basalt emerald --custodians ada,dee,fay --need 2 -o usb
-for device in basalt emerald; do says 0 "$device is in" on $device backup seal $device -o usb; done
+approved backup amber basalt --custodians ada,dee,fay --need 2 -o usb
+for device in amber basalt; do says 0 "$device is in" on $device backup seal $device -o usb; done
 must cs node welcome --output ring.welcome
 pin=$(fingerprint cobalt)
-destroy basalt emerald
+destroy amber basalt
 soon '[12]' 'device basalt: does not answer.*main.* cannot sign' cs doctor
 has said 'backup restore FILE.*custodians of the backup of basalt'
 
 with_cards dee fay
 tickets=()
-for device in basalt emerald; do
+for device in amber basalt; do
   says 4 'backup restore confirm' on $device restore usb/"$device"-*.backup "${cards[@]}" --welcome ring.welcome --fingerprint "$pin"
   tickets+=("$(grep -oE "$device:[0-9a-z-]+:[0-9a-z-]+" said | tail -n 1)")
 done
-boot basalt emerald
-locks swa 'request; locked (.*): emerald, basalt, cobalt, dolomite'
+boot amber basalt
+locks swa 'request; locked (.*): amber, basalt, cobalt, dolomite'
 # The record orders a refresh, so that the lost disks become useless. The command files the unlock requests, and ends only after the commit.
 approved restore confirm "${tickets[@]}"
 must json 'all(.resharings[]; .cause != "ordered")' cs status

@@ -18,7 +18,7 @@ verifies countersign.tar.gz
 says 0 'fay (person)' cs verify countersign.tar.gz countersign.tar.gz.sig --evidence countersign.tar.gz.evidence
 for device in cobalt dolomite; do must cs audit verify "$(directory_of $device)"; done
 # Devices log their peers' heads every ten minutes. If that fell between a backup and the loss, the audit must report the lost entries.
-for device in basalt emerald; do
+for device in amber basalt; do
   if ! grep -rq node-rollback-accepted "$(directory_of $device)/log"; then
     must cs audit verify "$(directory_of $device)"
   else

@@ -5,9 +5,9 @@ running=()
 for node in "$nodes"/*; do [ ! -e "$work/pids/${node##*/}" ] || running+=("${node##*/}"); done
 end_nodes "${running[@]}"
 set_clock $(($(date +%s) + 1095 * 86400))
-boot basalt cobalt dolomite emerald hub
-await_up basalt cobalt dolomite emerald
-locks swa 'arming; locked (.*): emerald, basalt, cobalt, dolomite;'
+boot amber basalt cobalt dolomite hub
+await_up amber basalt cobalt dolomite
+locks swa 'arming; locked (.*): amber, basalt, cobalt, dolomite;'
 says 3 'expired.*countersign ring renew --all' cs sign "$(document)" --wait 0
 approved unlock swa
 approved ring renew --all
