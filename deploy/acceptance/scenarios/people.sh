@@ -2,7 +2,7 @@
 # The life of a ring of people. Every party has a home of its own, which stands for its machine, and runs as under systemd.
 # After each step people approve a page of the manual, and openssl accepts its signature under the same public key.
 #
-# The keys swa, main, ed and ca are locked by the people's cards. The key nightly is not, so it allows grants and plain delegation.
+# The keys swa, main and ed are locked by the people's cards. The key nightly is not, so it allows grants and plain delegation.
 steps=(
   cards ceremony approving ca batches unlocking rules held-cards delegation console pipeline accounts
   lost-card leaver added-device refresh restored-devices lost-coordinator

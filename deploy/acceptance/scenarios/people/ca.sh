@@ -28,3 +28,6 @@ done
 approved ca revoke "$work/mail.pem" --reason key-compromise -o ca.crl
 says 0 'www.pem: OK' openssl verify -x509_strict -crl_check -CAfile "$work/root.pem" -CRLfile ca.crl "$work/www.pem"
 says 2 'certificate revoked' openssl verify -crl_check -CAfile "$work/root.pem" -CRLfile ca.crl "$work/mail.pem"
+
+# Each key makes the later starts, changes of cards and resharings longer.
+approved key delete ca --yes

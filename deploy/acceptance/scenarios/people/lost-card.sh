@@ -20,6 +20,3 @@ boot vault-1
 await_held_keys vault-1
 says 1 'vault-1: .*destroyed.*vault-2: .*destroyed' at eve card enrol --force
 soon 0 'held key of eve: at vault-2.*destroyed' cs doctor --all
-
-# Each key makes the later resharings longer.
-approved key delete ca --yes

@@ -3,7 +3,7 @@
 # yields KEYS
 yields() { [ "$(copy_yields amber)" = "$1" ] || fail "a copy of amber yields '$(copy_yields amber)', want '$1'"; }
 cs key public nightly >nightly.pem
-says '[01]' '\[swa, main, ca\] are locked by approvers\|are locked by approvers' on amber doctor --all
+says '[01]' 'are locked by approvers' on amber doctor --all
 says 1 'file, arming or request' cs key settings nightly --unlock never
 says 1 'nothing to unlock' cs key unlock swa
 yields nightly
