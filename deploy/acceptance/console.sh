@@ -10,6 +10,9 @@
 # `console.sh operators` runs web/operators.spec.js: the pages of a crypto service. It needs no ring.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=deploy/acceptance/jit.sh
+. "$root/deploy/acceptance/jit.sh"
+export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]}
 web=$root/deploy/acceptance/web
 spec=${1:?name auditing, certificates, deciding, demo, hostile or operators}.spec.js
 [[ -d $web/node_modules/playwright-core ]] || npm ci --prefix "$web" --ignore-scripts --no-audit --no-fund
@@ -17,7 +20,7 @@ cd "$work"
 
 if [[ $spec == operators.spec.js ]]; then
   # The service ends with its standard input, and so with this script.
-  coproc service { ring_java io.countersign.service.internal.node.OperatedService "$work" 2>service.log; }
+  coproc service { ring_java "${late_jit[@]}" io.countersign.service.internal.node.OperatedService "$work" 2>service.log; }
   exec 3<&"${service[0]}"
   SERVICE=$(grep -m 1 -o 'https://localhost:[0-9]*' <&3) || fail "the service did not start: $(cat service.log)"
   export SERVICE

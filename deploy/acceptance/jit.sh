@@ -10,6 +10,10 @@ early_jit=(-XX:Tier3InvocationThreshold=100 -XX:Tier3CompileThreshold=800 -XX:Ti
 # Huge pages save a JVM some CPU time. Where there are none, Java would warn on its standard output.
 huge_pages=()
 if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=(-XX:+UseTransparentHugePages); fi
-late_jit+=("${huge_pages[@]}")
 # shellcheck disable=SC2034 # For the checks.
-node_jit=("${late_jit[@]}" "${early_jit[@]}" -XX:C1MaxInlineSize=12)
+node_jit=("${late_jit[@]}" "${huge_pages[@]}" "${early_jit[@]}" -XX:C1MaxInlineSize=12)
+# Loading classes would cause full collections, and most reflective calls are too rare to repay generated code.
+cheap_start=("${huge_pages[@]}" -XX:MetaspaceSize=128m -Dsun.reflect.inflationThreshold=1000)
+late_jit+=("${cheap_start[@]}")
+# shellcheck disable=SC2034 # For a node that no supervisor gives its options.
+quick_jit=(-XX:TieredStopAtLevel=1 -XX:-UsePerfData "${cheap_start[@]}" "${early_jit[@]}" -XX:C1MaxInlineSize=12)

@@ -3,8 +3,11 @@
 # shellcheck disable=SC2154 # disk.sh sources lib.sh, which sets the variables.
 # shellcheck source=deploy/acceptance/guards/disk.sh
 . "$(dirname "$0")/guards/disk.sh"
+# shellcheck source=deploy/acceptance/jit.sh
+. "$root/deploy/acceptance/jit.sh"
+export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]}
 
-expect 0 "$countersign" ring create --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 >/dev/null 2>&1
+JAVA_TOOL_OPTIONS=${late_jit[*]} expect 0 "$countersign" ring create --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 >/dev/null 2>&1
 mkdir "$work/noexec" "$work/read-only"
 mount -t tmpfs -o noexec none "$work/noexec"
 mount -t tmpfs -o ro none "$work/read-only"

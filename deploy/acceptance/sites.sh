@@ -18,7 +18,7 @@ blank_host() {
 
 # Java's optimizing compiler would take more time than the nodes and commands.
 spare_the_compiler() {
-  printf '[Service]\nEnvironment="COUNTERSIGN_JAVA_OPTS=-XX:TieredStopAtLevel=1 %s"\n' "${huge_pages[*]} ${early_jit[*]}" |
+  printf '[Service]\nEnvironment="COUNTERSIGN_JAVA_OPTS=%s"\n' "${quick_jit[*]}" |
     on "$1" 'mkdir /etc/systemd/system/countersign@.service.d && cat >/etc/systemd/system/countersign@.service.d/jit.conf'
   echo "COUNTERSIGN_JAVA_OPTS=\"${late_jit[*]}\"" | on "$1" 'cat >>/etc/environment'
   on "$1" 'echo "Defaults env_keep += COUNTERSIGN_JAVA_OPTS" >/etc/sudoers.d/jit'

@@ -10,7 +10,7 @@ devices=(amber basalt cobalt dolomite emerald)
 # run_test_build NODE MODE: replaces the node's process by one with test hooks. See TestBuild.
 run_test_build() {
   stop_nodes "$1"
-  run_node "$1" java -XX:TieredStopAtLevel=1 "${huge_pages[@]}" "${early_jit[@]}" -Xmx256m -XX:+UseSerialGC \
+  run_node "$1" java "${quick_jit[@]}" -Xmx256m -XX:+UseSerialGC \
     "-XX:SharedArchiveFile=$root/deploy/target/countersign.jsa" \
     "-Dcountersign.run=$nodes/$1/run" "-Dcountersign.product=$(product_path)" -cp "$(product_path):$(test_classpath)" \
     io.countersign.deploy.node.TestBuild "$2" "$nodes/$1"

@@ -324,7 +324,7 @@ run_node() {
   eventually test -s "$work/pids/$1"
 }
 keep_running() {
-  local status options="-XX:TieredStopAtLevel=1 -XX:-UsePerfData $small_core ${huge_pages[*]} ${early_jit[*]}"
+  local status options="${quick_jit[*]} $small_core"
   trap - ERR
   for _ in $(seq 200); do
     MALLOC_ARENA_MAX=2 COUNTERSIGN_CLIENT_OPTS=$options COUNTERSIGN_JAVA_OPTS=$options "${@:2}" &
