@@ -4,8 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 edits=150
 [ "${FULL:-}" = 1 ] && edits=1000
-. "$root/deploy/acceptance/jit.sh"
-java "${late_jit[@]}" -Xmx128m -XX:+UseSerialGC -cp "$(test_classpath)" io.countersign.deploy.guards.EditedLogs "$work" "$seed" "$edits"
+java -Xmx128m -XX:+UseSerialGC -cp "$(test_classpath)" io.countersign.deploy.guards.EditedLogs "$work" "$seed" "$edits"
 
 # The command itself, on the sound log and on the last edit, a fork, which is sound by itself.
 keys=(--record "$work/ring.jws" --pin "$(cat "$work/pin")")
