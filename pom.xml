@@ -40,7 +40,7 @@
     <tests.jit.unprofiled>-XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileBranches -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts</tests.jit.unprofiled>
     <!-- Big numbers, curves and hashes need it, and get there early. -->
     <tests.jit.early>-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.05 -XX:CompileCommand=CompileThresholdScaling,sun.security.util.math.*::*,0.05 -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.05</tests.jit.early>
-    <!-- Further options that suit one machine; deploy/acceptance/junit.sh sets them. -->
+    <!-- Further options that suit one machine; deploy/acceptance/checks/junit.sh sets them. -->
     <tests.machine></tests.machine>
     <argLine>-XX:+UseSerialGC ${tests.machine} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early}</argLine>
     <akka.version>2.8.5</akka.version>
@@ -620,7 +620,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The built jars against those of a release. See deploy/acceptance/release-api.sh. -->
+      <!-- The built jars against those of a release. See deploy/acceptance/checks/release-api.sh. -->
       <id>released-api</id>
       <build>
         <plugins>

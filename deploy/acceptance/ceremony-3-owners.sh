@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 RANDOM=$seed
 examples="$root/deploy/docs/examples"
-. "$root/deploy/acceptance/jit.sh"
+. "$root/deploy/acceptance/library/jit.sh"
 export JAVA_TOOL_OPTIONS="-Djava.io.tmpdir=$work/tmp ${late_jit[*]}"
 mkdir "$work/tmp"
 

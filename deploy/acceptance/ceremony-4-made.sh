@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Issue 4, stage 1 (M20): devices and cards whose manufacturer openssl plays; one of another model is named, and the ceremony stops.
 . "$(dirname "$0")/lib.sh"
-. "$root/deploy/acceptance/jit.sh"
+. "$root/deploy/acceptance/library/jit.sh"
 export JAVA_TOOL_OPTIONS="${late_jit[*]}"
 RANDOM=$seed
 at="127.0.0.1:$((210 + RANDOM % 100))"

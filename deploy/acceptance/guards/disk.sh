@@ -6,7 +6,7 @@ if [ -z "${COUNTERSIGN_MOUNTS:-}" ]; then
   }
   exec unshare -rm env COUNTERSIGN_MOUNTS=1 bash "$0"
 fi
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 mounted=()
 undo() {
   for m in "${mounted[@]}"; do umount -l "$m" || true; done

@@ -7,8 +7,8 @@ web=$root/deploy/acceptance/web
 softhsm=/usr/lib/softhsm/libsofthsm2.so
 # Every wait has this limit, in seconds. It only ends a step that hangs.
 limit=${LIMIT:-240}
-# shellcheck source=deploy/acceptance/jit.sh
-. "$root/deploy/acceptance/jit.sh"
+# shellcheck source=deploy/acceptance/library/jit.sh
+. "$root/deploy/acceptance/library/jit.sh"
 # A checkout's launcher reads the first, and a package's the second.
 export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]} COUNTERSIGN_JAVA_OPTS=${late_jit[*]} NODE_JIT=${node_jit[*]}
 # A node that reserves less address space has a smaller core.

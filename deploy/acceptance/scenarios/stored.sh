@@ -18,7 +18,7 @@ open_team() {
   cp {ada,bo,cy}.{card,pin} "$people"
   cp team.connection "$people/ring.connection"
 }
-# open_ring NAME: a ring of release 0.1.0. See freeze-samples.sh.
+# open_ring NAME: a ring of release 0.1.0. See freeze-0.1.0.sh.
 open_ring() {
   use_ring "$work/0.1.0/home" "$1"
   cp "$files/$1-main.pem" "$public_key"

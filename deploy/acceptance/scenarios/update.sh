@@ -2,8 +2,8 @@
 # A running ring of the release $RELEASE, by default the latest, with people, a locked key, a CA, a backup and a service with data,
 # updates itself to this build's tarball while it signs. Updates that must fail then do. It needs that release built.
 steps=(ring update afterwards broken-build unnamed-build)
-# shellcheck source=deploy/acceptance/releases.sh
-. "$scenarios/../releases.sh"
+# shellcheck source=deploy/acceptance/library/releases.sh
+. "$scenarios/../library/releases.sh"
 # shellcheck source=deploy/acceptance/scenarios/unsealing.sh
 . "$scenarios/unsealing.sh"
 version=${RELEASE:-$latest}

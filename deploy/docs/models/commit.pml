@@ -5,7 +5,7 @@
  * each message to whom and when it likes. With ROLLBACK, one device is put back to a snapshot once, unnoticed.
  * The assertion is that T shares of one epoch always exist. Without a rollback, at most one commit may be signed as well.
  * With AT_ONCE, any device signs a commit and destroys its old share on applying it.
- * deploy/acceptance/commit-model.sh checks it.
+ * deploy/acceptance/checks/commit-model.sh checks it.
  */
 #define MAX(a, b) ((a) > (b) -> (a) : (b))
 #define MIN(a, b) ((a) < (b) -> (a) : (b))

@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154
 # The command line of each release in $RELEASES works against a ring of this build, and this build prints every JSON field that it
 # prints. So it does for the recorded fields of every release. FREEZE=1 records those of a release that has none.
-# shellcheck source=deploy/acceptance/releases.sh
-. "$scenarios/../releases.sh"
+# shellcheck source=deploy/acceptance/library/releases.sh
+. "$scenarios/../library/releases.sh"
 
 # fields_of PROGRAM TITLE ARGUMENT...: prints the path and type of every field of the answer.
 fields_of() {

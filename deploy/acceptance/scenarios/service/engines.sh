@@ -4,8 +4,8 @@ begin_as_demo
 echo 'the PIN of the service' >"$nodes/service/hsm.pin"
 new_token service "$(cat "$nodes/service/hsm.pin")"
 collector=$(free_address)
-# shellcheck source=deploy/acceptance/directories.sh
-. "$root/deploy/acceptance/directories.sh"
+# shellcheck source=deploy/acceptance/library/directories.sh
+. "$root/deploy/acceptance/library/directories.sh"
 start_directories "$work/directories" 3>&-
 remember "directory_password=$directory_password"
 cat >>"$nodes/service/node.conf" <<END

@@ -25,7 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The client of speed-acme.sh. Arguments: the port for challenges, the directory URLs of
+ * The client of benchmarks/acme.sh. Arguments: the port for challenges, the directory URLs of
  * Countersign and pebble, Countersign's server directory and process id, and the number of
  * certificates.
  */

@@ -152,7 +152,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Everything that release 0.2.0 added to {@code docs/reference/formats.md} opens with this build.
- * {@code deploy/acceptance/freeze-0.2.0.sh} had the release write the samples.
+ * {@code deploy/acceptance/release/freeze-0.2.0.sh} had the release write the samples.
  *
  * <pre>
  * Row or section of formats.md          Sample                             Test

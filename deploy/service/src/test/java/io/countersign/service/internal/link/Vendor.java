@@ -129,7 +129,7 @@ public final class Vendor {
   }
 
   /**
-   * For speed-fetch.sh: encrypts the package {@code args[0]} with the SHA-256 {@code args[1]} into
+   * For benchmarks/fetch.sh: encrypts the package {@code args[0]} with the SHA-256 {@code args[1]} into
    * its own directory, and writes a terminal's files into the current one.
    */
   public static void main(String[] args) throws Exception {

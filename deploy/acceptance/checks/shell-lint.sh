@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# The shell scripts that are newer than release 0.1.0 pass shellcheck, and the manual's GitHub workflow passes actionlint.
+set -euo pipefail
+cd "$(dirname "$0")/../../.."
+first_release=456115fda4a497a67e6cdfad5161c1788b0467f8
+git diff --name-only --no-renames --diff-filter=A -z $first_release -- '*.sh' |
+  xargs -0 shellcheck -x --source-path=SCRIPTDIR .ci/run .ci/install deploy/src/dist/client/countersign
+echo "ok: shellcheck"
+# shellcheck disable=SC2016 # These are Markdown's backquotes.
+sed -n '/^# .github/,/^```/p' deploy/docs/guides/sign-a-release-from-ci.md | sed '$d' | PATH=target/tools/bin:$PATH actionlint -
+echo "ok: actionlint"

@@ -1,0 +1,106 @@
+# shellcheck shell=bash
+# Sourced by the checks that follow the manual on the hosts of hosts.sh: the sites fra, ams and par, and the people ada, ben, cy and dee.
+# shellcheck source=hosts.sh
+. "$(dirname "${BASH_SOURCE[0]}")/hosts.sh"
+# shellcheck source=hosts-page.sh
+. "$(dirname "${BASH_SOURCE[0]}")/hosts-page.sh"
+# shellcheck source=jit.sh
+. "$root/deploy/acceptance/library/jit.sh"
+guides=$root/deploy/docs/guides
+# shellcheck disable=SC2034 # For those checks.
+page=$guides/three-sites.md
+
+stage() { say "-- $1: at $SECONDS s, $(cpu_seconds) s of CPU"; }
+blank_host() {
+  host_new "$1"
+  host_user "$1" user
+}
+
+# Java's optimizing compiler would take more time than the nodes and commands.
+spare_the_compiler() {
+  printf '[Service]\nEnvironment="COUNTERSIGN_JAVA_OPTS=%s"\n' "${quick_jit[*]}" |
+    on "$1" 'mkdir /etc/systemd/system/countersign@.service.d && cat >/etc/systemd/system/countersign@.service.d/jit.conf'
+  echo "COUNTERSIGN_JAVA_OPTS=\"${late_jit[*]}\"" | on "$1" 'cat >>/etc/environment'
+  on "$1" 'echo "Defaults env_keep += COUNTERSIGN_JAVA_OPTS" >/etc/sudoers.d/jit'
+}
+# install_once HOST...: installs the package on one host, of which these are copies.
+install_once() {
+  local host
+  blank_host template
+  cp "$root/deploy/target/countersign.deb" "$(host_path template /home/user)"
+  follow 'apt install' template
+  spare_the_compiler template
+  host_off template
+  for host; do
+    host_new "$host" template
+    followed["$(index_of 'apt install') $host"]=copied
+  done
+}
+
+# open_table [OPTIONS]: the people make their cards, and Ada describes the ring with these options and waits for the sites.
+open_table() {
+  local host
+  follow 'card new'
+  for host in ben cy dee; do send "$host" "$host.enrol" ada; done
+  begin 'ring init' ada "${1:-}"
+  finish 'ring init' ada
+  begin 'ceremony table' ada
+  values[HASH]=$(await 'ceremony table' ada 'join --site par --plan \K\w+(?= )')
+  values[TABLE]=$(await 'ceremony table' ada 'join --site par .* --table \K\S+:7400')
+}
+close_table() {
+  finish 'ceremony table' ada
+  send ada '.countersign/ceremonies/team-*/team.connection' ben cy dee
+}
+
+# request_of TEXT: the id that a running command of Ada's prints.
+request_of() { await "$1" ada '^request \K[0-9a-f]{64}'; }
+first_signature() {
+  await_up fra ams par
+  follow 'key public'
+  sign_and_verify
+}
+sign_and_verify() {
+  follow '] echo'
+  change 'countersign sign'
+  follow 'openssl dgst'
+}
+# change TEXT: runs a command of Ada's that two people approve.
+change() {
+  begin "$1" ada
+  values[REQUEST]=$(request_of "$1")
+  follow approve
+  finish "$1" ada
+}
+
+status() { on user@ada 'countersign status --format json' 2>/dev/null; }
+all_up() { [ "$(status | jq -r '[.devices[] | select(.state == "up") | .name] | sort | join(" ")')" = "$(printf '%s\n' "$@" | sort | xargs)" ]; }
+# Each look starts Java, which would take the processor from the nodes.
+all_up_or_pause() { all_up "$@" || ! sleep 3; }
+await_up() { until_true 400 all_up_or_pause "$@"; }
+
+# ask FILE: the ring accepts a request, and one person approves it. complete FILE: with one more approval, that request is signed by the first key.
+ask() {
+  # Just after a restart the coordinator may not have heard the devices, and the request is accepted with exit code 5.
+  patiently "[45]" "$1" ada "echo $1 >$1 && countersign sign $1 --wait 0"
+  grep -oP -m 1 '^request \K[0-9a-f]{64}' "$work/$1.log" >"$work/$1.id"
+  approve "$1" ben
+}
+approve() { patiently 0 "$1" "$2" "countersign approve $(cat "$work/$1.id") --card $2.card --connection team.connection"; }
+# patiently STATUSES FILE HOST COMMAND: repeats the command while it reaches no coordinator.
+patiently() {
+  local status
+  for _ in {1..20}; do
+    status=0
+    in_terminal "$3" "$4" "$work/$2.log" || status=$?
+    [ "$status" -eq 2 ] || break
+    sleep 3
+  done
+  [[ $status =~ ^$1$ ]] || fail "exit $status of $4: $(cat "$work/$2.log")"
+}
+is_signed() { on user@ada "countersign request download $(cat "$work/$1.id") --output $1.sig --wait 1m"; }
+complete() {
+  approve "$1" dee
+  until_true 300 is_signed "$1"
+  on user@ada "openssl dgst -sha256 -verify main.pem -signature $1.sig $1" >/dev/null || fail "the signature of $1"
+}

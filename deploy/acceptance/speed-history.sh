@@ -1,5 +1,0 @@
-#!/usr/bin/env bash
-# Times pages of the history of requests with 1,000 and with 100,000 of them. It needs no ring, and about 400 MB of disk.
-# shellcheck source=deploy/acceptance/lib.sh
-. "$(dirname "$0")/lib.sh"
-ring_java io.countersign.coordinator.http.HistoryBenchmark "$work" || fail "the benchmark did not finish"
