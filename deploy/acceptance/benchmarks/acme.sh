@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # A benchmark, not a check: certificates by http-01 from a 2-of-3 ring with 2048-bit keys, beside pebble without its delays.
 # Needs pebble. CERTIFICATES changes how many the ring issues (default 10,000). With --memory, it measures only the heap, without a ring.
+#
+# One client program orders from each server in turn, for five rounds. The ring has three validators, and a certificate takes three
+# steps: each validator checks the challenge, each clears the request, and the ring signs. The wait for the first OCSP response is not timed.
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/../scenarios/library.sh"
 unset COUNTERSIGN_CLIENT_OPTS

@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # A benchmark, outside CI: fetch gets and checks 1 GiB from a mirror on loopback, in 64 MiB of heap, against curl | sha256sum.
 # Needs curl, python3 and 3 GiB of disk space.
+#
+# There are three rounds. fetch uses a delivery file, and also decrypts, writes and syncs the package. Java uses the processor's AES and
+# SHA instructions, so a faster sha256sum than Debian 12's raises the ratio.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 cd "$work"

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # A benchmark, outside CI: sign beside openssl and cosign, as whole processes that take turns on a small file. Those two share one RSA-3072 key
 # in a file, and ask nobody. Needs cosign 3 and no network. Arguments go to 'up'.
+#
+# A figure is the median of 11 runs. cosign's key is encrypted, and it uses no transparency log.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 command -v cosign >/dev/null || fail "cosign is missing: install release 3 and put it on the PATH"

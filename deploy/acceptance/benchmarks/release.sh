@@ -3,6 +3,16 @@
 #   RELEASES=FOLDER benchmarks/release.sh [ROW,...] [OPTION...]
 # The rows are batchrate, rsarate, edrate, idle, sign, status and acme (default: all). The options go to 'lab bench'.
 # CERTIFICATES is as for benchmarks/acme.sh (default 1,200). Progress goes to standard error. A missed goal is no failure.
+#
+# Only one ring runs at a time. Each round starts both builds' rings in turn, in alternating order, and after --settle seconds measures:
+#   sign, status   the whole process, --repeats times
+#   idle           the CPU time of the ring without requests, in all and for each role, --repeats times for --seconds
+#   rsarate        single requests that machines approve, after a warm-up; this build's client sends them to both rings
+#   batchrate      one 'sign' of --files files by each build's own command, and arithmetic's share
+#   edrate         as rsarate, with an Ed25519 key that the first round adds
+# A comparison is the ratio of two medians. Arithmetic's share is the CPU time of a signature's t exponentiations, divided by that of all
+# nodes and the client. It is also given by exponentiations sampled during the run: if the two differ much, the machine's speed changed
+# or cores were idle.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 all=batchrate,rsarate,edrate,idle,sign,status,acme

@@ -2,6 +2,10 @@
 # A benchmark, not a check: 1 KiB encrypt calls over TLS with audit on, beside Vault's transit engine with a file audit device.
 # Needs wrk, vault, curl, jq and python3, and temporary space for the two audit logs. CONNECTIONS, ROUNDS, WARM_UP and MEASURE
 # (both in seconds) change the load. It fails if a call fails, and only reports a missed goal.
+#
+# wrk shares the cores, and sends JSON over 64 connections on loopback. After a warm-up, half of it in short rounds to warm the handshakes,
+# the servers take turns for five rounds of 10 s. Latency includes each round's handshakes. The service syncs each call's audit entry before
+# it answers. Vault runs in development mode, with storage in memory and the root token.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 # shellcheck source=deploy/acceptance/library/directories.sh
