@@ -90,7 +90,6 @@ nav:
           - recipes/windows-binary.md
           - recipes/jwt.md
       - Interfaces and specifications:
-          - reference/glossary.md
           - reference/cli.md
           - reference/configuration.md
           - reference/environment.md

@@ -76,6 +76,19 @@ test('every link and anchor leads somewhere, and nothing is loaded from another 
   assert(found.get('index.html').links.includes(GUIDE));
 });
 
+test('the navigation lists each page once, and every entry has a title', async () => {
+  await page.goto(`${base}index.html`);
+  const entries = await page
+    .locator('.md-nav--primary .md-nav__link:not(.md-nav--secondary *)')
+    .evaluateAll((links) => links.map((link) => ({ title: link.textContent.trim(), file: link.getAttribute('href') })));
+  const listed = entries.map(({ file }) => file).filter(Boolean);
+
+  // MkDocs prints a missing title as Python's None.
+  assert.deepEqual(entries.filter(({ title }) => ['', 'None'].includes(title)), []);
+  assert.deepEqual(listed.filter((file, index) => listed.indexOf(file) !== index), []);
+  assert(listed.includes(GUIDE));
+});
+
 test('the search finds a guide', async () => {
   await page.goto(`${base}index.html`);
   await page.getByRole('textbox', { name: 'Search' }).pressSequentially('root CA ACME');
