@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Manage the people who use the web console.",
       "Run these commands on the machine of the approvers' node that serves the console. See"
-          + " docs/approve/approving.md#the-web-console."
+          + " docs/approve/console.md."
     },
     subcommands = {
       AgentInviteCommand.class,
