@@ -1,4 +1,4 @@
-# Prometheus alert rules for Countersign: see ../operate/operating.md#prometheus-and-grafana. The annotation "manual" names a page of this manual.
+# Prometheus alert rules for Countersign: see ../operate/monitoring.md. The annotation "manual" names a page of this manual.
 groups:
   - name: countersign-findings
     rules:
@@ -38,7 +38,7 @@ groups:
         annotations:
           summary: 'Prometheus has no coordinator among its targets, so no other alert can fire.'
           description: 'Name the scrape job countersign-coordinator.'
-          manual: operate/operating.md#set-up-prometheus
+          manual: operate/monitoring.md#set-up-prometheus
 
       - alert: CountersignTargetDown
         expr: up{job=~"countersign-.*"} == 0
@@ -47,7 +47,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot be scraped.'
           description: 'Check that the node runs, that the token is valid, and that Prometheus has the current certificates.'
-          manual: operate/operating.md#set-up-prometheus
+          manual: operate/monitoring.md#set-up-prometheus
 
       - alert: CountersignNoCoordinatorServing
         expr: |

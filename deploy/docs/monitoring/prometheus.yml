@@ -1,4 +1,4 @@
-# An example Prometheus configuration for one ring: see ../operate/operating.md#prometheus-and-grafana. Paths are relative to this file.
+# An example Prometheus configuration for one ring: see ../operate/monitoring.md. Paths are relative to this file.
 # The alerts and the dashboard rely on the two job names, and tell rings apart by the label "cluster".
 global:
   scrape_interval: 15s

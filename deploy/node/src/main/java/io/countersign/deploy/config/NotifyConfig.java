@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /**
  * The contents of a coordinator's {@code notify.conf}: how people are told that a request waits for
- * them. See {@code docs/operate/operating.md#notifications}.
+ * them. See {@code docs/operate/notifications.md}.
  *
  * @param chats incoming webhooks, under {@code slack}, {@code mattermost} or {@code teams}
  * @param consoles the origins of web consoles, by the name of a person or of the node that serves

@@ -42,7 +42,7 @@ public final class TrialNotice {
     if (Files.notExists(file)) {
       throw new AdminException(
           Reason.LOCAL,
-          "there is no " + file + ": write it as docs/operate/operating.md#notifications shows");
+          "there is no " + file + ": write it as docs/operate/notifications.md shows");
     }
     NotifyConfig config = NotifyConfig.read(file);
     List<Result> results = new ArrayList<>();
