@@ -62,6 +62,7 @@ nav:
           - sign/evidence.md
       - Approve:
           - approve/approving.md
+          - approve/console.md
           - approve/cards.md
           - approve/delegation.md
       - Administer:
@@ -72,9 +73,12 @@ nav:
           - administer/nodes.md
       - Operate:
           - operate/operating.md
+          - operate/monitoring.md
+          - operate/notifications.md
           - operate/backups.md
           - operate/recovery.md
           - operate/upgrading.md
+          - reference/release-notes.md
           - operate/performance.md
       - Service and releases:
           - service/service.md
@@ -99,13 +103,17 @@ nav:
           - reference/formats.md
           - reference/audit-log.md
           - cryptography.md
-          - reference/capabilities.md
           - reference/dependencies.md
   - Develop:
       - develop/java-client.md
       - develop/architecture.md
       - develop/auditing.md
       - develop/testing.md
+      - develop/chaos-testing.md
+      - develop/simulator.md
+      - develop/fuzzing.md
+      - develop/releasing.md
+      - develop/capabilities.md
       - Decisions:
           - decisions/README.md
           - decisions/0001-one-envelope-own-serializer.md
