@@ -130,7 +130,7 @@ public record PassphraseSource(Path file, String credential, String token) {
       throw new TlsException(
           "the shares need the systemd credential %s, and $%s is not set: run this with"
                   .formatted(credential, DIRECTORY)
-              + " LoadCredential= or LoadCredentialEncrypted=, see docs/setup/installing.md");
+              + " LoadCredential=, see docs/setup/installing.md");
     }
     return credential.isEmpty() ? file : Path.of(System.getenv(DIRECTORY), credential);
   }
