@@ -38,6 +38,8 @@ class OidcIssuerTest {
           byte[] body = "{\"value\":\"token\"}".getBytes(UTF_8);
           call.sendResponseHeaders(status == 0 ? 200 : status, status == 0 ? 99 : body.length);
           call.getResponseBody().write(body);
+          // Unless a part of the answer has arrived, the JDK repeats the call by itself.
+          call.getResponseBody().flush();
           call.getResponseBody().close();
         });
     mock.start();
