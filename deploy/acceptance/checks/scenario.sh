@@ -3,7 +3,7 @@
 #
 #   scenario.sh NAME [--until STEP | --only STEP,...] [--keep DIRECTORY [--from STEP | --clean]]
 #
-# --only skips all other steps, so name those that make the ring and its keys too. .ci/areas has lists that work.
+# --only skips all other steps, so name those that make the ring and its keys too. .ci/checks has lists that work.
 # --keep works in that directory and leaves the ring running. --from continues there, and --clean stops the ring and deletes it.
 # COLD=1 starts a process for every command, as a user does. FULL=1 raises the counts.
 # shellcheck source=deploy/acceptance/scenarios/library.sh

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Follows the guides three-sites.md, upgrade.md, back-up-and-restore.md and replace-a-device.md with the Debian package, each site and
 # person on a host of their own, and disturbs the ring.
-# The short form installs the package once and copies that host, keeps its class data across the upgrade, and makes 2048-bit keys.
+# It installs the package once and copies that host, keeps its class data across the upgrade, and makes 2048-bit keys.
 # FULL=1 installs on every host, keeps all defaults, puts the sites far apart, cuts one off, and keeps requests open across each change.
+# `three-sites.sh short` ends after the first signature.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh
 . "$(dirname "$0")/../library/sites.sh"
@@ -102,6 +103,7 @@ else
 fi
 first_signature
 check_count
+[ "${1:-}" != short ] || exit 0
 follow 'ring formats'
 change 'key refresh'
 units

@@ -162,7 +162,8 @@ class ManualTest {
   @Test
   void everyCapabilityNamesStepsThatCiRuns() throws IOException {
     Set<String> run = new HashSet<>();
-    for (String name : all("'scenario (.+)'", Files.readString(ROOT.resolve(".ci/run")))) {
+    String table = Files.readString(ROOT.resolve(".ci/checks"));
+    for (String name : all("(?m)^\\w.* scenario (\\S+)$", table)) {
       String scenario =
           Files.readString(ROOT.resolve("deploy/acceptance/scenarios/" + name + ".sh"));
       String list = all("(?m)^steps=\\(([^)]+)", scenario).iterator().next();
@@ -171,7 +172,7 @@ class ManualTest {
     Set<String> rows =
         all(
             "(?m)^\\| ([A-Z]\\d+ \\|.*) \\|$",
-            Files.readString(DOCS.resolve("reference/capabilities.md")));
+            Files.readString(DOCS.resolve("develop/capabilities.md")));
 
     assertThat(rows)
         .isNotEmpty()
@@ -189,8 +190,8 @@ class ManualTest {
     int start = source.indexOf("  /** The network.");
     String example = source.substring(start, source.indexOf("\n\n", start) + 1);
 
-    assertThat(Files.readString(DOCS.resolve("develop/testing.md")))
-        .withFailMessage("copy LoseADeviceTest.deliver into develop/testing.md")
+    assertThat(Files.readString(DOCS.resolve("develop/chaos-testing.md")))
+        .withFailMessage("copy LoseADeviceTest.deliver into develop/chaos-testing.md")
         .contains("```java\n" + example + "```\n");
   }
 
@@ -228,7 +229,7 @@ class ManualTest {
     return files;
   }
 
-  private static Path repositoryRoot() {
+  static Path repositoryRoot() {
     for (Path path = Path.of("").toAbsolutePath(); path != null; path = path.getParent()) {
       if (Files.isDirectory(path.resolve("deploy/docs"))) {
         return path;
