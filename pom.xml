@@ -370,7 +370,7 @@
                 <dependencyConvergence/>
                 <bannedDependencies>
                   <excludes>
-                    <!-- Later Akka is under the BSL; 2.8.8 without a licence key ends the ActorSystem after 15 minutes. -->
+                    <!-- Each Akka release is under the BSL for three years; 2.8.8 without a licence key ends the ActorSystem after 15 minutes. -->
                     <exclude>com.typesafe.akka:akka-actor_2.13:(,2.8.5),(2.8.5,)</exclude>
                     <exclude>com.typesafe.akka:akka-actor-typed_2.13:(,2.8.5),(2.8.5,)</exclude>
                     <exclude>com.typesafe.akka:akka-remote_2.13:(,2.8.5),(2.8.5,)</exclude>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# spin searches docs/models/commit.pml for the loss of a key, and must agree with docs/start/security.md. It needs no ring and no build.
+# spin searches docs/models/commit.pml for the loss of a key, and must agree with docs/administer/devices.md. It needs no ring and no build.
 # shellcheck source=../lib.sh
 . "$(dirname "$0")/../lib.sh"
 cd "$work"

@@ -15,7 +15,7 @@ import java.util.Map;
 
 /**
  * Writes the history for the judge: one JSON line for each action of a client, approver or nemesis,
- * with documents and signatures in files beside it. See docs/develop/testing.md#chaos-testing.
+ * with documents and signatures in files beside it. See docs/develop/chaos-testing.md#the-judge.
  * Thread-safe.
  */
 final class HistoryWriter implements AutoCloseable {

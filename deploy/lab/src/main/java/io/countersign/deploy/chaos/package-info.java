@@ -1,7 +1,7 @@
 /**
  * The chaos drill: a temporary ring of real processes that serves clients and approvers while
  * faults are injected. The history goes to {@link io.countersign.deploy.judge}, which trusts none
- * of the classes here. See docs/develop/testing.md#chaos-testing.
+ * of the classes here. See docs/develop/chaos-testing.md.
  *
  * <ul>
  *   <li>{@code ChaosDrill} is the entry point and takes {@code Settings}.

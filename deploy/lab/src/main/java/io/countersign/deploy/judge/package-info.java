@@ -3,7 +3,7 @@
  * signature. It shares no code with the product (an architecture test enforces that), so a bug
  * cannot hide on both sides of a comparison. It uses only the JDK and {@code openssl}, and reads
  * the formats as docs/reference/audit-log.md, docs/reference/formats.md and
- * docs/develop/testing.md#chaos-testing describe them.
+ * docs/develop/chaos-testing.md#the-judge describe them.
  *
  * <ul>
  *   <li>{@code Judge} is the entry point; it returns a {@code Verdict} with {@code Finding}s and

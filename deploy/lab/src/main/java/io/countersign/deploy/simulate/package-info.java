@@ -1,7 +1,7 @@
 /**
  * A deterministic simulator: the real nodes of a whole ring run in one thread on virtual time, over
  * a network and disks that fail as a seed dictates. Invariants are checked at every message, and a
- * seed always gives the same run. See docs/develop/testing.md#chaos-testing.
+ * seed always gives the same run. See docs/develop/simulator.md.
  *
  * <p>{@code Simulation} runs one seed, and {@code Runs} many. {@code PeopleSimulation} runs a ring
  * of people, {@code ReshareSimulation} a resharing, and {@code Growth} measures a large ring. Their
