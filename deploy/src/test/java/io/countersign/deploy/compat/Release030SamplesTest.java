@@ -73,8 +73,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Everything that release 0.3.0 added to {@code docs/reference/formats.md} opens with this build.
- * {@code deploy/acceptance/release/freeze-0.3.0.sh} had the release write the samples. The step {@code
- * stored/release-0.3.0} opens those that need a running ring.
+ * {@code deploy/acceptance/release/freeze-0.3.0.sh} had the release write the samples. The step
+ * {@code stored/release-0.3.0} opens those that need a running ring.
  *
  * <pre>
  * Row or section of formats.md           Sample                          Test
