@@ -1,4 +1,4 @@
-// A person in the web console, for freeze-library.sh: node freeze-console.mjs CORE URL NAME enrol LINK | new-keys | wrong-code | request FILE
+// A person in the web console, for freeze-library.sh: node freeze-console.mjs CORE URL NAME enrol LINK | new-keys | wrong-code | request FILE | certify FILE
 // CORE is a copy of the release's console/core. It writes NAME.consent, NAME.totp and FILE.id; the pass phrase is "the pass phrase of NAME".
 import { createHmac } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -50,6 +50,12 @@ if (step === 'enrol') {
   const session = await startSession();
   const file = new File([readFileSync(argument)], argument);
   const { id } = await submit(session, { ...ownRights(session)[0], format: FORMATS.find((one) => one.name === 'sshsig'), file, note: '' }, {});
+  writeFileSync(`${argument}.id`, `${id}\n`);
+} else if (step === 'certify') {
+  const { draftCertificate, requestersFor, submitDraft } = await import(`${core}/certificates.js`);
+  const session = await startSession();
+  const draft = await draftCertificate(session, { key: 'ca', profile: 'server' }, new File([readFileSync(argument)], argument));
+  const id = await submitDraft(session, { requester: requestersFor(session, 'ca', 'x509')[0], key: 'ca', note: '' }, draft);
   writeFileSync(`${argument}.id`, `${id}\n`);
 } else if (step === 'wrong-code') {
   const refusal = await signIn(100).catch((error) => error);

@@ -30,6 +30,35 @@ public final class StoredAcme {
     }
   }
 
+  /** Returns what the registry in a server's directory finds for a text. */
+  public static AccountReport report(Path server, String text, Clock clock) throws IOException {
+    try (Storage storage = Storage.manyFiles(server.resolve("store"))) {
+      return new Registry(storage, new ServerFolder(server, Optional.empty()).archive(), clock)
+          .find(text, serial -> serial);
+    }
+  }
+
+  /** Returns the URL with which a key's server last started. */
+  public static String lastUrl(Path root, String key) throws IOException {
+    return ServerFolder.toServe(root, key, "https://acme.test").last().orElseThrow().url();
+  }
+
+  /** Returns the serial numbers of the certificates whose keys are compromised. */
+  public static List<String> compromised(Storage storage) {
+    return new Rows<>(storage, "compromised-", CompromisedKeys.Entry.class)
+        .list("")
+        .map(CompromisedKeys.Entry::serial)
+        .toList();
+  }
+
+  /** Returns the serial numbers of the certificates that have an OCSP address. */
+  public static List<String> withOcsp(Storage storage) {
+    return new Rows<>(storage, "ocsp-", Issuance.WithOcsp.class)
+        .list("")
+        .flatMap(row -> row.ends().keySet().stream())
+        .toList();
+  }
+
   /** Returns the orders of an account, which must also be found by its key. */
   public static List<Placed> orders(Storage storage, String accountId, Clock clock) {
     Accounts accounts = new Accounts(storage, Optional.empty(), Accounts.Rates.DEFAULT, clock);
