@@ -43,6 +43,8 @@
     <!-- Further options that suit one machine; deploy/acceptance/checks/junit.sh sets them. -->
     <tests.machine></tests.machine>
     <argLine>-XX:+UseSerialGC ${tests.machine} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early}</argLine>
+    <!-- Surefire leaves out the tests with this tag, except in the profile full. -->
+    <excludedGroups>slow</excludedGroups>
     <akka.version>2.8.5</akka.version>
     <akka.http.version>10.5.3</akka.http.version>
     <!-- The line with long-term support. 2.23 applies the limit on strings to Base64 values too, and so refuses large stored rows. -->
@@ -427,6 +429,13 @@
 
   <profiles>
     <profile>
+      <!-- All tests: also further seeds, fuzzing and the slowest tests of whole rings. -->
+      <id>full</id>
+      <properties>
+        <excludedGroups></excludedGroups>
+      </properties>
+    </profile>
+    <profile>
       <!-- Error Prone, NullAway, javac's warnings and the format of the sources. They only check: the classes are the same without them. -->
       <id>lint</id>
       <properties>
@@ -556,6 +565,9 @@
     <profile>
       <!-- Branch coverage. All modules write to one file, so a class also gets what the tests of other modules reach. -->
       <id>coverage</id>
+      <properties>
+        <excludedGroups></excludedGroups>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -586,6 +598,9 @@
       <!-- Mutation testing of conditions: mvn -Ppit -pl protocol,signing-device package. Each module names groups of classes and their tests.
            PIT runs a group's tests once more for each of its classes, so a group takes only its own fast tests. -->
       <id>pit</id>
+      <properties>
+        <excludedGroups></excludedGroups>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -252,6 +253,7 @@ class CoordinatorTest {
 
   /** Documents go to agents one request at a time, and no request is lost. */
   @Test
+  @Tag("slow")
   void signsAllWhenFewCopiesMayBeOnTheirWay() {
     coordinator.close();
     try (TestCoordinator small =

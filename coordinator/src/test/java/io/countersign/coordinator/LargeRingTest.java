@@ -18,11 +18,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests rings too large for a perfect hash family, whose keys use polynomial sharing. */
+@Tag("slow")
 class LargeRingTest {
   private static final byte[] DOCUMENT = "Sixty-three barrels.".getBytes(StandardCharsets.UTF_8);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -48,6 +48,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -341,6 +342,7 @@ class SharedDatabaseTest {
   }
 
   @Test
+  @Tag("slow")
   void dropsDocumentsAndThenOldRequestsOnceAllCoordinatorsAreReady()
       throws IOException, SQLException {
     TestRing three = TestRing.withThreeCoordinators(2, 3);

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,7 @@ class DeviceLogTest {
   }
 
   @Test
+  @Tag("slow")
   void forgetsWhileItReadsWhatWasOverWhenARecordWasWritten() {
     LedgerReplay replay = new LedgerReplay(DeviceLimits.DEFAULT, clock);
     Instant begun = Bench.NOW.minusSeconds(100L * 3600);

@@ -59,6 +59,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs real participants against honest and hostile coordinators, and crashes them. */
@@ -502,6 +503,7 @@ class ParticipantTest {
   }
 
   @Test
+  @Tag("slow")
   void aCrashAtAnyWriteLeavesExactlyOneWorkingEpoch() throws Exception {
     // Two targets need only one row, which keeps the many runs short.
     people.take(

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class JournalRecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void setsAnUnfinishedLastBatchAsideAtEveryOctet() throws IOException {
     byte[] whole = written(1, 1);
     byte[] longer = written(2, 3);

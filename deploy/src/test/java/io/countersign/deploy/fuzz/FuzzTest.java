@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A short {@link FuzzRun} that runs with every build. */
+/** A short {@link FuzzRun} from a fixed seed. */
+@Tag("slow")
 class FuzzTest {
   /** The mutated inputs for each entry. */
   private static final int INPUTS = 300;

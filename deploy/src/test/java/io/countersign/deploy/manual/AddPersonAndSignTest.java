@@ -44,6 +44,7 @@ import java.util.concurrent.Callable;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The manual's program and the rest of the administrator's client, on a ring of people whose admin
  * key is locked. Two devices and the coordinator run as processes.
  */
+@Tag("slow")
 class AddPersonAndSignTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Duration WAIT = Duration.ofSeconds(1);

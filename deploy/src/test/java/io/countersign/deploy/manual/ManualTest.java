@@ -144,7 +144,8 @@ class ManualTest {
         continue;
       }
       // Some test inputs are deliberately not UTF-8.
-      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+      List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+      String text = String.join("\n", lines.stream().filter(line -> line.contains(".md")).toList());
       for (String page : all("\\bdocs/([\\w/-]+\\.md)\\b", text)) {
         if (!Files.exists(DOCS.resolve(page))) {
           missing.add(ROOT.relativize(file) + ": docs/" + page);

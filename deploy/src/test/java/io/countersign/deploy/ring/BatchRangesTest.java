@@ -33,11 +33,13 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Signs batches with the real client, through the API, on a ring of real nodes in one process. */
+@Tag("slow")
 class BatchRangesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final TestRing RING = TestRing.of(2, 3);

@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the coordinator's driver against the devices' participants, without threads or disks. */
@@ -81,6 +82,7 @@ class DrivenResharingTest {
   }
 
   @Test
+  @Tag("slow")
   void aWaitingRunFollowsTheContinuityKeysOfAnotherKeysCommit() {
     importKey();
     Ring.KeySet main = ring.key(TestRing.MAIN).orElseThrow();

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Signs a document at the first attempt on rings of 20 and 63 real devices, each with its own log,
  * polynomial share and agents.
  */
+@Tag("slow")
 class LargeRingTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final byte[] DOCUMENT = "Sixty-three barrels.".getBytes(StandardCharsets.UTF_8);

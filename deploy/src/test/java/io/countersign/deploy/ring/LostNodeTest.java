@@ -54,6 +54,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,6 +152,17 @@ class LostNodeTest {
     kit.shutdownTestKit();
   }
 
+  @TestFactory
+  Stream<DynamicTest> signsWhenANodeOfEachKindIsLost() {
+    return Stream.of(
+            new Case("parallel", new Loss("device-1", 3, false)),
+            new Case("serial", new Loss("device-1", 2, true)),
+            new Case("parallel", new Loss("agents-2", 1, false)),
+            new Case("parallel", new Loss(TestRing.COORDINATOR, 16, true)))
+        .map(c -> DynamicTest.dynamicTest(c.toString(), () -> run(c)));
+  }
+
+  @Tag("slow")
   @TestFactory
   Stream<DynamicTest> signsWhicheverNodeIsLostAtWhicheverMessage() throws Exception {
     List<Case> all = new ArrayList<>();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -94,6 +95,7 @@ class DifferentialTest {
 
   /** Even modulus; base 0, 1, N-1, N and beyond; exponent 0, 1 and longer than N. */
   @Test
+  @Tag("slow")
   void theSizesOfKeysAreNoExceptions() {
     for (int bits : new int[] {2048, 3072, 4096}) {
       BigInteger odd = number(bits).setBit(bits - 1).setBit(0);
@@ -112,6 +114,7 @@ class DifferentialTest {
 
   /** From the third use on the openssl engine has powers of the base prepared. */
   @Test
+  @Tag("slow")
   void powersOfAFixedBaseAreThoseOfAnyOther() {
     for (int bits : new int[] {64, 520, 1024, 2048, 3072}) {
       BigInteger modulus = number(bits).setBit(bits - 1).setBit(0);

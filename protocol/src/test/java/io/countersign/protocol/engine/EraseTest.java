@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class EraseTest {
   }
 
   @Test
+  @Tag("slow")
   void opensslLeavesNoCopyOfIdentityKeyAndPassphrase(@TempDir Path folder) throws IOException {
     Ci.require(LibcryptoCurves.BOUND, "libcrypto");
     SecretScanner scalar = new SecretScanner(prepare(folder));

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Scans a child process after a refresh for its old and new shares, its sub-shares and its
  * decryption key. The java engine shows that the scan finds them.
  */
+@Tag("slow")
 class ReshareEraseTest {
   private static final int WORD_BYTES = 8;
 

@@ -20,6 +20,7 @@ import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.DERSequence;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,6 +41,7 @@ class ContentKindTest {
 
   @ParameterizedTest
   @MethodSource("names")
+  @Tag("slow")
   void neverThrowsOnATruncatedOrAlteredSample(String name) {
     byte[] whole = octets(name);
     for (int length = 0; length < Math.min(whole.length, 4096); length++) {

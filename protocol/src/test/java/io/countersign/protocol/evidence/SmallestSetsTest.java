@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the search for the smallest sets that could sign alone. */
@@ -84,6 +85,7 @@ class SmallestSetsTest extends PeopleRingFixture {
   }
 
   @Test
+  @Tag("slow")
   void withRolesTheSizeIsThatOfTryingEverySubsetAndSeating() {
     Random random = new Random(46);
     List<String> all = IntStream.range(0, 7).mapToObj(i -> "h" + i).toList();

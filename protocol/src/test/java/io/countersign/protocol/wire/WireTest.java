@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -144,6 +145,7 @@ class WireTest {
 
   @ParameterizedTest
   @MethodSource("types")
+  @Tag("slow")
   void neverThrowsAnythingButARefusalOnAlteredOctets(String type) {
     long seed = 20261121;
     Random random = new Random(seed);

@@ -66,6 +66,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -434,6 +435,7 @@ class HeldKeyTest {
   }
 
   @Test
+  @Tag("slow")
   void neitherTheCardNorTheFolderNorTheHeapHoldsTheKey() throws IOException {
     open(PIN).sign(call("ada", 1));
     Path dump = folder.resolve("heap.hprof");

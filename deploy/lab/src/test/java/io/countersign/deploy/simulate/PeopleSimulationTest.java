@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates rings of people under fixed seeds. {@code lab drill simulate --people} runs others. */
@@ -79,6 +80,7 @@ class PeopleSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void theSameSeedIsTheSameRun() {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();

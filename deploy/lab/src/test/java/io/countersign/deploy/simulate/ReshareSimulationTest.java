@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.deploy.simulate.internal.reshare.ReshareScenario;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates a few resharings. {@code reshare-simulate.sh} runs every crash point, and seeds. */
@@ -22,6 +23,7 @@ class ReshareSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void aDeviceRestoredAfterTheCommitGetsItsShareFromARefresh() {
     Outcome outcome = ReshareSimulation.run(32, lines::add);
 
@@ -33,6 +35,7 @@ class ReshareSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void theSameSeedIsTheSameRun() {
     List<String> second = new ArrayList<>();
 
@@ -46,6 +49,7 @@ class ReshareSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void aRequestThatWaitsWhileTheThresholdChangesIsSigned() {
     Outcome outcome = ReshareSimulation.run(1, lines::add);
 
@@ -54,6 +58,7 @@ class ReshareSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void anOrderWaitsUntilASlowCoordinatorHasAppliedThePrecedingRecord() {
     Outcome outcome = ReshareSimulation.run(285, lines::add);
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,6 +35,17 @@ class SimulationTest {
           "has renewed its cards and certificates");
 
   @Test
+  void theFirstSeedsBreakNoInvariant() {
+    List<Outcome> outcomes =
+        LongStream.rangeClosed(1, 20).mapToObj(seed -> Simulation.run(seed, line -> {})).toList();
+
+    assertThat(outcomes.stream().filter(run -> run.broken().isPresent()).map(Outcome::shown))
+        .isEmpty();
+    assertThat(outcomes.stream().mapToLong(Outcome::signed).sum()).isPositive();
+  }
+
+  @Test
+  @Tag("slow")
   void whatHasToHoldHoldsUnderEverySeed() throws InterruptedException {
     if (System.getProperty(PLANTED) != null) {
       hunt();

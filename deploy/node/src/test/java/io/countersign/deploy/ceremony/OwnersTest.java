@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the shipped examples with keys of several owners on shared devices: only a key's own
  * approvers can use it, and only the devices that its owner chose hold its shares.
  */
+@Tag("slow")
 class OwnersTest {
   private final Map<String, Set<String>> holders = new TreeMap<>();
 

@@ -40,6 +40,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -152,6 +153,7 @@ class PeopleCeremonyTest {
   }
 
   @Test
+  @Tag("slow")
   void aCardThatIsPulledOutBeforeTheRosterStopsOnlyTheTable() throws Exception {
     Plan plan = plan();
     AtomicBoolean isIn = new AtomicBoolean(true);
@@ -200,6 +202,7 @@ class PeopleCeremonyTest {
   }
 
   @Test
+  @Tag("slow")
   void aRehearsalNeedsNobodysCard() throws Exception {
     Rehearsal.Result result =
         new Rehearsal(line -> {}, Clock.systemUTC())

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ class RehearsalTest {
   }
 
   @Test
+  @Tag("slow")
   void everySetOfDevicesSignsInEachModeAndEveryCardApproves() throws Exception {
     RingTrial.Report trial =
         rehearsal
@@ -89,6 +91,7 @@ class RehearsalTest {
 
   /** Keys on more than 16 devices use this family, which has no serial mode. */
   @Test
+  @Tag("slow")
   void aKeyThatIsSharedByAPolynomialSignsWithEverySetOfDevices() throws Exception {
     Path file =
         Files.writeString(
@@ -138,6 +141,7 @@ class RehearsalTest {
   }
 
   @Test
+  @Tag("slow")
   void aShareAndACardThatCannotBeUsedAreNamed() throws Exception {
     RingTrial.Report trial =
         run(ring -> {

@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,6 +101,7 @@ class RingMakingTest {
   }
 
   @Test
+  @Tag("slow")
   void anImportedKeyBecomesMainAndRecordAndTranscriptSaySo() throws Exception {
     RingFolder folder = imports(2048, SigningMode.PARALLEL);
 
@@ -116,6 +118,7 @@ class RingMakingTest {
   }
 
   @Test
+  @Tag("slow")
   void aKeyThatIsNotWhatThePlanSaysStopsTheCeremonyAndLeavesNothing() {
     assertThatThrownBy(() -> imports(3072, SigningMode.PARALLEL))
         .isInstanceOf(CeremonyException.class)

@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +79,7 @@ class SeatProcessTest {
   }
 
   @Test
+  @Tag("slow")
   void whoDiesGoesOnWithTheKeysThatHeHadAndEveryNodeCanStart() throws Exception {
     Plan plan = read.orElseThrow();
     CeremonyFolder folder = CeremonyFolder.of(home, "small");
@@ -133,6 +135,7 @@ class SeatProcessTest {
 
   /** Interrupts both sides repeatedly, a little later each time. */
   @Test
+  @Tag("slow")
   void aCeremonyThatIsCutAnywhereGoesOn() throws Exception {
     Plan plan = read.orElseThrow();
     CeremonyFolder folder = CeremonyFolder.of(home, "small");

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FrameFilterTest {
@@ -178,6 +179,7 @@ class FrameFilterTest {
   }
 
   @Test
+  @Tag("slow")
   void damagedFramesFailInNoOtherWay() throws IOException {
     Random random = new Random(1);
     List<byte[]> samples =

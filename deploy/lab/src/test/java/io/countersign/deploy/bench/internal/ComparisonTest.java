@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -115,6 +116,7 @@ class ComparisonTest {
   }
 
   @Test
+  @Tag("slow")
   void ringsAreMeasuredAndStopped() throws Exception {
     Comparison comparison = comparison("");
 
@@ -129,6 +131,7 @@ class ComparisonTest {
   }
 
   @Test
+  @Tag("slow")
   void onlyThisBuildStartsInOneProcessAndItsPlainStartDoesNotCount() throws Exception {
     List<Row> rows = comparison("").withRings(Set.of(Goal.STATUS, Goal.UP), List.of());
 
@@ -142,6 +145,7 @@ class ComparisonTest {
   }
 
   @Test
+  @Tag("slow")
   void aPartTakesTurnsOnRingsWithSeparateProcesses() throws Exception {
     List<String> turns = new ArrayList<>();
     Comparison.Part part =

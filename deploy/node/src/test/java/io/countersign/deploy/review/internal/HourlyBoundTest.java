@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HourlyBoundTest {
@@ -29,6 +30,7 @@ class HourlyBoundTest {
   }
 
   @Test
+  @Tag("slow")
   void theBoundIsThatOfTryingEveryWayToSpendTheApprovals() {
     Random random = new Random(46);
     for (int round = 0; round < 300; round++) {

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,6 +91,7 @@ class StoresTest {
   }
 
   @Test
+  @Tag("slow")
   void aMoveSurvivesCrashesKeepsEveryRowAndOverwritesNothing(@TempDir Path node) throws Exception {
     Path folder = node.resolve("store");
     List<Storage.Row> rows;

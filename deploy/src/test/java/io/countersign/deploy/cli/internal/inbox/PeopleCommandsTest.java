@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -194,6 +195,7 @@ class PeopleCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void findsEveryDecisionAgainAfterTheCoordinatorDied() throws Exception {
     String id = submit("A will.");
     assertThat(as("ada", "approve", id)).isZero();

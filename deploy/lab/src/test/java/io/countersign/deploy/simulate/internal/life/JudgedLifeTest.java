@@ -25,10 +25,12 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The judge of drills on the real logs and records of a life. */
+@Tag("slow")
 class JudgedLifeTest {
   private static final List<Event> EVENTS =
       List.of(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates a few lives. {@code lab drill simulate --lives} runs others. */
@@ -54,6 +55,15 @@ class LifeTest {
           "\\(record:lock\\)");
 
   @Test
+  void aLeaverAndADeadDiskEndNoRing() {
+    var events = List.of(Life.Event.LOSE_CUSTODIAN, Life.Event.REPLACE_DEVICE);
+    var plan = new Life.Plan(new Threshold(2, 3), 4, false, false, events);
+
+    assertThat(Life.run(1, plan, KeyType.RSA, line -> {}, cast -> {}).broken()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
   void everyKeyOutlastsItsRingsLife() throws InterruptedException {
     Queue<String> lines = new ConcurrentLinkedQueue<>();
     assertThat(
@@ -98,6 +108,7 @@ class LifeTest {
 
   /** The plan has what draws keys of its own or has threads of its own outside the simulator. */
   @Test
+  @Tag("slow")
   void theSameSeedIsTheSameRun() {
     var plan =
         new Life.Plan(

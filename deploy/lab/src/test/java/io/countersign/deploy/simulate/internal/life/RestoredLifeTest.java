@@ -12,9 +12,11 @@ import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A ring that is restored from its state before every record, against one that verified all. */
+@Tag("slow")
 class RestoredLifeTest {
   private static final List<Event> EVENTS =
       List.of(
