@@ -2,6 +2,7 @@ package io.countersign.deploy.cluster;
 
 import akka.actor.AbstractActorWithTimers;
 import akka.actor.Address;
+import akka.actor.CoordinatedShutdown;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
@@ -16,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor behind {@link CoordinatorDowning}. It also downs its own node when peers have
- * quarantined it ({@link RemovalNotices}), so that the supervisor restarts the node.
+ * The actor behind {@link CoordinatorDowning}. It also ends its actor system when peers have
+ * quarantined it ({@link RemovalNotices}), so that a new one can join.
  *
  * <p>One node's report marks a member unreachable for the whole cluster, and no restarted node can
  * rejoin while any member is so marked. The coordinator therefore probes a member before downing
@@ -181,8 +182,11 @@ final class DowningActor extends AbstractActorWithTimers {
   private void onQuarantined(Address by) {
     RemovalNotices.Verdict verdict = notices.from(by);
     if (verdict == RemovalNotices.Verdict.BELIEVE) {
-      LOG.warn("{} has removed this node from the cluster: it restarts to join again", by);
-      cluster.down(cluster.selfAddress());
+      LOG.warn("{} has removed this node from the cluster: it joins again", by);
+      // Downing itself would do nothing if the cluster's welcome never arrived.
+      CompletionStage<?> unused =
+          CoordinatedShutdown.get(getContext().getSystem())
+              .runAll(CoordinatedShutdown.clusterDowningReason());
     } else if (verdict == RemovalNotices.Verdict.WARN) {
       LOG.warn("{} says that this node was removed. If no other node agrees, inspect that one", by);
     }

@@ -34,7 +34,7 @@ final class FrameFilter {
   private static final int CLUSTER = 5;
   private static final int SELECTION = 6;
   private static final int MISC = 16;
-  private static final int ARTERY = 17;
+  static final int ARTERY = 17;
   private static final int LONG = 18;
   private static final int BOOLEAN = 35;
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cluster;
 
+import akka.actor.ActorSystem;
 import io.countersign.protocol.evidence.Ring;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
@@ -11,19 +12,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The inspector of one inbound connection: it finds the peer by its certificate at the first frame,
- * and applies a {@link FrameFilter} for that peer. Used by one thread at a time.
+ * applies a {@link FrameFilter} for that peer, and follows its handshakes. Used by one thread at a
+ * time.
  */
 final class PeerInspector implements ObjIntConsumer<byte[]> {
   private final SSLEngine engine;
+  private final ActorSystem system;
   private final Ring ring;
   private final Map<String, Peer> peers;
+  private final LinkWatch links;
+  private final Handshakes handshakes = new Handshakes();
+  private boolean hasAnswered;
   private @Nullable Peer peer;
   private @Nullable FrameFilter filter;
 
   /**
    * @param peers by name and address; a concurrent map that all connections of the port share
    */
-  PeerInspector(SSLEngine engine, Ring ring, Map<String, Peer> peers) {
+  PeerInspector(
+      SSLEngine engine, ActorSystem system, Ring ring, Map<String, Peer> peers, LinkWatch links) {
+    this.system = system;
+    this.links = links;
     this.engine = engine;
     this.ring = ring;
     this.peers = peers;
@@ -44,6 +53,14 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
     } catch (ForbiddenFrameException e) {
       peer.warn(e, System.nanoTime());
       throw e;
+    }
+    switch (handshakes.kindOf(start)) {
+      case REQUEST -> RemovalNotices.sendIfRemoved(system, peer.address(), handshakes.sender());
+      case ANSWER -> {
+        links.answered(peer.address(), !hasAnswered);
+        hasAnswered = true;
+      }
+      case OTHER -> {}
     }
   }
 

@@ -1,11 +1,12 @@
 package io.countersign.deploy.cluster;
 
+import akka.actor.ActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import io.countersign.deploy.cluster.internal.ConnectionLimits;
-import io.countersign.deploy.cluster.internal.MovedHosts;
 import io.countersign.deploy.cluster.internal.TlsConnection;
 import io.countersign.deploy.tls.RingTls;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ObjIntConsumer;
 import javax.net.ssl.SSLEngine;
@@ -15,13 +16,13 @@ import scala.Option;
 /**
  * Provides Artery with mutual TLS that trusts the ring's pinned certificates. Inbound connections
  * are limited in number and, in a system that has a {@link RingSetup}, pass a {@link FrameFilter}.
- * Outbound connections follow their host name to a new address.
+ * Outbound connections have a {@link LinkWatch}.
  */
 public final class PinnedSslEngineProvider implements SSLEngineProvider {
   private final RingTls tls;
   private final int maximumFrame;
   private final ConnectionLimits limits;
-  private final MovedHosts moved;
+  private final LinkWatch links;
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
 
   /**
@@ -32,12 +33,11 @@ public final class PinnedSslEngineProvider implements SSLEngineProvider {
         tls,
         maximumFrame,
         new ConnectionLimits(ConnectionLimits.HANDSHAKE_TIMEOUT),
-        MovedHosts.bySystemResolver());
+        new LinkWatch(LinkWatch.TICK));
   }
 
-  PinnedSslEngineProvider(
-      RingTls tls, int maximumFrame, ConnectionLimits limits, MovedHosts moved) {
-    this.moved = moved;
+  PinnedSslEngineProvider(RingTls tls, int maximumFrame, ConnectionLimits limits, LinkWatch links) {
+    this.links = links;
     this.limits = limits;
     this.tls = tls;
     this.maximumFrame = maximumFrame;
@@ -48,16 +48,22 @@ public final class PinnedSslEngineProvider implements SSLEngineProvider {
     SSLEngine engine = limits.admit(tls.server());
     ObjIntConsumer<byte[]> inspector =
         TlsConnection.current()
-            .flatMap(connection -> connection.system().settings().setup().get(RingSetup.class))
-            .<ObjIntConsumer<byte[]>>map(setup -> new PeerInspector(engine, setup.ring(), peers))
+            .flatMap(connection -> inspector(engine, connection.system()))
             .orElse((start, length) -> {});
     return new FrameCheckingEngine(engine, maximumFrame, inspector);
   }
 
+  private Optional<ObjIntConsumer<byte[]>> inspector(SSLEngine engine, ActorSystem system) {
+    return system
+        .settings()
+        .setup()
+        .get(RingSetup.class)
+        .map(setup -> new PeerInspector(engine, system, setup.ring(), peers, links));
+  }
+
   @Override
   public SSLEngine createClientSSLEngine(String hostname, int port) {
-    moved.watch(hostname, port);
-    return tls.client(hostname, port);
+    return links.watch(tls.client(hostname, port), hostname, port);
   }
 
   @Override

@@ -105,7 +105,7 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   /**
    * @param self this node's name
    * @param coordinators addresses of the ring's coordinators other than this node
-   * @param restart stops this process so that its supervisor restarts it
+   * @param restart stops this actor system, so that a new one joins
    */
   public static Behavior<Message> create(
       ClusterSettings settings,
@@ -175,6 +175,12 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
     boolean mustRestart =
         policy.mustRestart(
             new RejoinPolicy.Round(view, answered, elsewhere, !confirmers.isEmpty(), seen.all()));
+    String why = answered ? "the coordinator is in another cluster" : "no coordinator answers";
+    // A coordinator that waits for the others to start has lost nobody.
+    mustRestart &=
+        answered
+            || !seen.there().contains(cluster.selfAddress())
+            || !cluster.state().getUnreachable().isEmpty();
     answered = false;
     elsewhere = false;
     confirmers.clear();
@@ -182,7 +188,8 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
       getContext()
           .getLog()
           .warn(
-              "the coordinator is in another cluster; this node ({}) restarts to join it",
+              "{}; this node ({}) leaves its cluster to join again",
+              why,
               cluster.selfMember().status());
       restart.run();
     } else if (seen.joined() && policy.isCoordinatorWaiting() && blocksJoins()) {

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cluster;
 
 /**
- * Decides when a node must restart in order to join its coordinators' cluster. Akka lets a process
- * join only once, so a node in the wrong cluster has no other way. A node never restarts while no
- * coordinator answers. {@link Presence} reports one {@link Round} every few seconds.
+ * Decides when a node must restart its actor system in order to join its coordinators' cluster.
+ * Akka lets a system join only once, so a node in the wrong cluster has no other way. {@link
+ * Presence} reports one {@link Round} every few seconds.
  */
 final class RejoinPolicy {
   /** Rounds after which the only coordinator's "you are no member" is final. */
@@ -19,6 +19,12 @@ final class RejoinPolicy {
    * Rounds after which a node that no coordinator confirms restarts, regardless of its own view.
    */
   static final int BACKSTOP_ROUNDS = 20;
+
+  /**
+   * Rounds after which a member that has lost all coordinators assumes that they have removed it.
+   * It then waits outside, and needs nobody to tell it so when the outage ends.
+   */
+  static final int SILENT_ROUNDS = 20;
 
   /** The node's own view of its membership. */
   enum View {
@@ -46,6 +52,7 @@ final class RejoinPolicy {
   private int apart;
   private int denied;
   private int unconfirmed;
+  private int silent;
 
   /** Counts a round; true if the node must restart. */
   boolean mustRestart(Round round) {
@@ -59,7 +66,9 @@ final class RejoinPolicy {
     // others by gossip. A node outside waits without limit until there is a cluster to join.
     boolean reachable = round.view() == View.OUTSIDE ? round.denied() : round.alive();
     unconfirmed = reachable && !round.confirmed() ? unconfirmed + 1 : 0;
+    silent = (minority || forgotten) && !round.alive() ? silent + 1 : 0;
     return apart >= PATIENT_ROUNDS
+        || silent >= SILENT_ROUNDS
         || (round.coordinators() == 1 && denied >= DENIED_ROUNDS)
         || unconfirmed >= BACKSTOP_ROUNDS;
   }

@@ -1,6 +1,12 @@
 package io.countersign.deploy.cluster;
 
+import akka.actor.ActorSystem;
 import akka.actor.Address;
+import akka.remote.RARP;
+import akka.remote.UniqueAddress;
+import akka.remote.artery.ArteryTransport;
+import akka.remote.artery.Association;
+import akka.remote.artery.Quarantined;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -26,6 +32,21 @@ final class RemovalNotices {
 
   RemovalNotices(Predicate<Address> isCoordinator) {
     this.isCoordinator = isCoordinator;
+  }
+
+  /**
+   * Sends a notice to an incarnation that this node has quarantined. Akka takes a removed member
+   * for dead, and drops its messages without telling it. Uses internal Akka APIs.
+   */
+  static void sendIfRemoved(ActorSystem system, Address peer, long incarnation) {
+    ArteryTransport transport = (ArteryTransport) ((RARP) RARP.get(system)).provider().transport();
+    Association known = transport.association(incarnation);
+    if (known != null
+        && known.remoteAddress().equals(peer)
+        && known.associationState().isQuarantined(incarnation)) {
+      known.sendControl(
+          new Quarantined(transport.localAddress(), new UniqueAddress(peer, incarnation)));
+    }
   }
 
   Verdict from(Address sender) {

@@ -8,6 +8,7 @@
  *       Batching}.
  *   <li>Inbound checks: {@code PinnedSslEngineProvider} installs the frame size limit and the
  *       allow-list, {@code FrameFilter}.
+ *   <li>Replacing dead connections: {@code LinkWatch}.
  *   <li>Joining and rejoining: {@code Seeds}, {@code Presence}, {@code RejoinPolicy}.
  *   <li>Removing unreachable members: {@code CoordinatorDowning}, {@code DowningActor}.
  * </ul>

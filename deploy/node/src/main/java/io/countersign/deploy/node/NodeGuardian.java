@@ -79,7 +79,8 @@ final class NodeGuardian {
         part,
         () ->
             stop.accept(
-                NodeExit.REJOIN, "the coordinator is in another cluster; restart to join it"));
+                NodeExit.REJOIN,
+                "it is not in the other coordinators' cluster; restart to join it"));
     context.getLog().info("node {} is starting", name);
   }
 

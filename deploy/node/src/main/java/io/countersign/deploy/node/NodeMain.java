@@ -1,39 +1,22 @@
 package io.countersign.deploy.node;
 
-import akka.actor.BootstrapSetup;
-import akka.actor.setup.ActorSystemSetup;
-import akka.actor.typed.ActorSystem;
-import akka.remote.artery.tcp.SSLEngineProviderSetup;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.countersign.coordinator.journal.JournalSetup;
 import io.countersign.deploy.audit.internal.LogRetention;
 import io.countersign.deploy.cluster.AkkaClassLoader;
 import io.countersign.deploy.cluster.ClusterSettings;
-import io.countersign.deploy.cluster.PinnedSslEngineProvider;
-import io.countersign.deploy.cluster.RingSetup;
-import io.countersign.deploy.cluster.Seeds;
-import io.countersign.deploy.cluster.internal.QuietStart;
 import io.countersign.deploy.config.ConfigException;
-import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.guard.HeartbeatSource;
 import io.countersign.deploy.guard.SatelliteNode;
 import io.countersign.deploy.guard.SoftwareHash;
-import io.countersign.deploy.link.LinkServer;
 import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.membership.internal.OwnEntry;
 import io.countersign.deploy.node.internal.ServiceRole;
 import io.countersign.deploy.node.internal.SharedNode;
-import io.countersign.deploy.systemd.internal.Readiness;
-import io.countersign.deploy.tls.PeerPolicy;
-import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.engine.FastPrimitives;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.software.RunningBuild;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.LogException;
@@ -44,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -166,22 +148,23 @@ public final class NodeMain {
       return runService(part, keys);
     }
     NodePart part = part(keys);
-    List<Endpoint> seeds =
-        part.foundsCluster() ? List.of(config.listen()) : Seeds.of(keys.ring(), config.node());
-    ClusterSettings settings =
-        new ClusterSettings(config.ring(), config.listen(), config.role(), seeds);
+    MissedCoordinator missed = new MissedCoordinator(keys.ring(), keys.records());
     LogRetention retention =
         LogRetention.start(config, LogOwners.of(config.node(), keys.identity()), clock);
     try {
-      shared.ifPresent(SharedNode::awaitTurn);
-      ActorSystem<Void> system = start(part, keys, settings);
-      shared.ifPresent(node -> node.started(system::terminate));
-      // The other two report once they have bound their API or link.
-      if (!(config.part() instanceof NodeConfig.CoordinatorPart)
-          && !config.isBehindMessageServer()) {
-        Readiness.report();
-      }
-      system.getWhenTerminated().toCompletableFuture().join();
+      new NodeSystems(config, keys, clock, new JournalSetup(parts::journal))
+          .run(
+              part,
+              transport ->
+                  NodeGuardian.create(
+                      config.node(),
+                      part,
+                      transport,
+                      () -> isRevoked(keys),
+                      () -> own.change().or(missed::check).or(part::restartReason),
+                      this::ending));
+    } catch (IOException e) {
+      throw new NodeStopException(NodeExit.UNAVAILABLE, String.valueOf(e.getMessage()), e);
     } finally {
       retention.stop();
       part.ended();
@@ -231,19 +214,6 @@ public final class NodeMain {
     return exit;
   }
 
-  private NodeTransport transport(NodeKeys keys, ClusterSettings settings) {
-    Ring ring = keys.ring();
-    if (config.isBehindMessageServer()) {
-      PeerPolicy policy =
-          PeerPolicy.link(ring, config.node())
-              .telling(refused -> LOG.warn("rejected a connection: {}", refused.getMessage()));
-      RingTls tls = new RingTls(keys.tls(), ring, policy, clock);
-      return NodeTransport.link(
-          new LinkServer(tls, config.bind().listen()), config.bind().listen());
-    }
-    return NodeTransport.cluster(config.node(), settings, ring, coordinators(ring));
-  }
-
   /** Runs a satellite, which only answers datagrams and does not join the cluster. */
   private NodeExit runSatellite(NodeConfig.SatellitePart part, NodeKeys keys) {
     try (SatelliteNode satellite = SatelliteParts.node(config, part, keys, clock)) {
@@ -271,51 +241,6 @@ public final class NodeMain {
     }
   }
 
-  private ActorSystem<Void> start(NodePart part, NodeKeys keys, ClusterSettings settings) {
-    RingTls tls = new RingTls(keys.tls(), keys.ring(), PeerPolicy.cluster(keys.ring()), clock);
-    AkkaClassLoader loader = AkkaClassLoader.of(config.role());
-    ActorSystemSetup setup =
-        ActorSystemSetup.create(
-            BootstrapSetup.create(akka(part, settings, loader)).withClassloader(loader),
-            SSLEngineProviderSetup.create(
-                system -> new PinnedSslEngineProvider(tls, ClusterSettings.MAXIMUM_FRAME)),
-            new JournalSetup(parts::journal),
-            new RingSetup(keys.ring()));
-    MissedCoordinator missed = new MissedCoordinator(keys.ring(), keys.records());
-    try {
-      return ActorSystem.create(
-          NodeGuardian.create(
-              config.node(),
-              part,
-              transport(keys, settings),
-              () -> isRevoked(keys),
-              () -> own.change().or(missed::check).or(part::restartReason),
-              this::ending),
-          config.ring(),
-          setup);
-    } catch (akka.remote.RemoteTransportException | CompletionException e) {
-      throw new NodeStopException(
-          NodeExit.UNAVAILABLE,
-          "the node cannot listen at "
-              + config.bind().listen()
-              + ": "
-              + e.getMessage()
-              + ". Stop the program that uses the port; or, if the address is not this machine's,"
-              + " add bind { host = \"0.0.0.0\" } to node.conf",
-          e);
-    }
-  }
-
-  private Config akka(NodePart part, ClusterSettings settings, AkkaClassLoader loader) {
-    Config own =
-        config.isBehindMessageServer()
-            ? ConfigFactory.parseString("akka.actor.provider = local")
-            : part.settings();
-    return own.withFallback(shared.map(SharedNode::settings).orElseGet(ConfigFactory::empty))
-        .withFallback(QuietStart.settings(config.role(), clock.instant()))
-        .withFallback(settings.toConfig(config.bind().listen(), loader));
-  }
-
   private void ending(NodeExit how, String why) {
     exit = how;
     LOG.error("this node ends with exit code {}: {}", how.code(), why);
@@ -332,12 +257,5 @@ public final class NodeMain {
       // A component rejected a value from node.conf or the configuration record.
       throw new NodeStopException(NodeExit.CONFIG, String.valueOf(e.getMessage()), e);
     }
-  }
-
-  private List<Endpoint> coordinators(Ring ring) {
-    return ring.parties(Role.COORDINATOR).stream()
-        .filter(party -> !party.name().equals(config.node()))
-        .map(party -> Endpoint.parse(party.address()))
-        .toList();
   }
 }

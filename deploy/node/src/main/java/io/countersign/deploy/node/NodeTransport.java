@@ -8,6 +8,7 @@ import io.countersign.deploy.cluster.Post;
 import io.countersign.deploy.cluster.Presence;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.link.LinkServer;
+import io.countersign.deploy.node.internal.RejoiningCluster;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.List;
@@ -17,7 +18,7 @@ interface NodeTransport {
   /**
    * Starts the role's actor and its transport as watched children of the guardian.
    *
-   * @param rejoin stops this process so that its supervisor restarts it
+   * @param rejoin stops the guardian's actor system, so that a new one joins
    */
   void admit(ActorContext<Void> guardian, NodePart part, Runnable rejoin);
 
@@ -35,6 +36,15 @@ interface NodeTransport {
           guardian.spawn(Post.addressee(post, part.party(Post.outbox(post))), Post.PARTY);
       guardian.watch(party);
       guardian.spawn(Presence.create(settings, ring, name, coordinators, rejoin), "presence");
+    };
+  }
+
+  /** Returns the transport of a role whose cluster member is another actor system. */
+  static NodeTransport through(RejoiningCluster cluster) {
+    return (guardian, part, rejoin) -> {
+      ActorRef<SealedEnvelope> party = guardian.spawn(part.party(cluster), Post.PARTY);
+      guardian.watch(party);
+      cluster.deliverTo(party);
     };
   }
 

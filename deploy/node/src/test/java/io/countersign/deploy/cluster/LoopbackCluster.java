@@ -11,7 +11,6 @@ import akka.cluster.MemberStatus;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.deploy.cluster.internal.ConnectionLimits;
-import io.countersign.deploy.cluster.internal.MovedHosts;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
@@ -57,7 +56,7 @@ final class LoopbackCluster implements AutoCloseable {
   private Ring ring;
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private Duration handshakeTimeout = Duration.ofMinutes(10);
-  private MovedHosts moved = MovedHosts.bySystemResolver();
+  private Duration linkTick = Duration.ofMinutes(1);
 
   LoopbackCluster(Path folder, String host) throws IOException {
     this.folder = folder;
@@ -114,9 +113,9 @@ final class LoopbackCluster implements AutoCloseable {
     handshakeTimeout = timeout;
   }
 
-  /** Sets how nodes started from now on notice that a name has moved. */
-  void movedHosts(MovedHosts watch) {
-    moved = watch;
+  /** Sets the pace at which nodes started from now on notice dead connections. */
+  void linkTick(Duration tick) {
+    linkTick = tick;
   }
 
   /** The settings of a node whose only seed is the coordinator. */
@@ -156,7 +155,7 @@ final class LoopbackCluster implements AutoCloseable {
                 SSLEngineProviderSetup.create(
                     unused ->
                         new PinnedSslEngineProvider(
-                            tls, ClusterSettings.MAXIMUM_FRAME, limits, moved)),
+                            tls, ClusterSettings.MAXIMUM_FRAME, limits, new LinkWatch(linkTick))),
                 new RingSetup(ring)));
     systems.add(system);
     return system;

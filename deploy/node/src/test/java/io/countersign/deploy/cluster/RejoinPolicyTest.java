@@ -21,10 +21,11 @@ class RejoinPolicyTest {
   }
 
   @Test
-  void noNodeRestartsWhileNoCoordinatorAnswers() {
-    for (View view : View.values()) {
-      assertThat(roundsToRestart(new Round(view, false, false, false, 1))).isEqualTo(NEVER);
-    }
+  void aMemberThatLosesAllCoordinatorsLeavesOnceAndThenWaits() {
+    assertThat(roundsToRestart(new Round(View.MINORITY, false, false, false, 1))).isEqualTo(20);
+    assertThat(roundsToRestart(new Round(View.ACCEPTED, false, false, false, 1))).isEqualTo(20);
+    assertThat(roundsToRestart(new Round(View.OUTSIDE, false, false, false, 1))).isEqualTo(NEVER);
+    assertThat(roundsToRestart(new Round(View.MAJORITY, false, false, false, 1))).isEqualTo(NEVER);
   }
 
   @Test

@@ -42,12 +42,12 @@ public final class TlsConnection {
     return ((ActorContext) actor).system();
   }
 
-  boolean isClosed() {
+  public boolean isClosed() {
     return actor.isTerminated();
   }
 
   /** Fails the connection as a network error would, which resets its socket. */
-  void abort(String reason) {
+  public void abort(String reason) {
     ((ActorContext) actor)
         .self()
         .tell(
