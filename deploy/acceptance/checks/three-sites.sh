@@ -3,7 +3,7 @@
 # person on a host of their own, and disturbs the ring.
 # It installs the package once and copies that host, keeps its class data across the upgrade, and makes 2048-bit keys.
 # FULL=1 installs on every host, keeps all defaults, puts the sites far apart, cuts one off, and keeps requests open across each change.
-# `three-sites.sh short` ends after the first signature.
+# `three-sites.sh short` ends after the first signature and one long cut.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh
 . "$(dirname "$0")/../library/sites.sh"
@@ -11,6 +11,8 @@
 . "$(dirname "$0")/../library/sites-distance.sh"
 # shellcheck source=../library/sites-guides.sh
 . "$(dirname "$0")/../library/sites-guides.sh"
+# shellcheck source=../library/sites-outages.sh
+. "$(dirname "$0")/../library/sites-outages.sh"
 page_read "$page"
 
 install_everywhere() {
@@ -103,7 +105,10 @@ else
 fi
 first_signature
 check_count
-[ "${1:-}" != short ] || exit 0
+if [ "${1:-}" = short ]; then
+  cut_past_removal
+  exit
+fi
 follow 'ring formats'
 change 'key refresh'
 units

@@ -8,6 +8,9 @@
 #   host_path HOST PATH        prints where a file of a running host is seen from outside
 #   host_reboot, host_off, host_boot, host_destroy, host_cut, host_mend NAME
 #   host_block NAME tcp|udp PORT FROM   drops what arrives there from that host, until host_mend
+#   host_deafen NAME [FROM]             drops all that arrives, or all from that host, until host_mend
+#   host_freeze NAME                    stops all its processes, until host_mend
+#   host_forget NAME                    drops the packets of its present TCP connections from now on, as a firewall that forgot them
 #   host_far, host_near NAME...         puts a round trip of 80 ms and 1 % loss between any two of these hosts, or takes them away
 #
 # Hosts know each other as NAME.example.org. A script that sets HOSTS_IMAGE=ansible first gets that image of hosts-root.sh.
@@ -117,7 +120,21 @@ host_destroy() {
 # Packets vanish, and neither end sees its link go down.
 host_cut() { ip link set dev "$1" nomaster; }
 host_block() { ip netns exec "$1" nft "table inet firewall { chain input { type filter hook input priority 0; ip saddr $(host_address "$4") $2 dport $3 drop; }; }"; }
+host_deafen() {
+  ip netns exec "$1" nft "table inet firewall { chain input { type filter hook input priority 0; iifname eth0 ${2:+ip saddr $(host_address "$2")} drop; }; }"
+}
+host_freeze() { echo 1 >"$hosts_cgroup/$1/cgroup.freeze"; }
+# Every host drops them as they arrive, because a sender's kernel would notice its own filter.
+host_forget() {
+  local ports host
+  ports=$(ip netns exec "$1" ss -Htn state established |
+    awk '{ sub(/.*:/, "", $3); sub(/.*:/, "", $4); print $3 " . " $4; print $4 " . " $3 }' | sort -u | paste -sd,)
+  for host in /run/netns/*; do
+    ip netns exec "${host##*/}" nft "table inet forgetful { chain input { type filter hook input priority 0; iifname eth0 tcp sport . tcp dport { $ports } drop; }; }"
+  done
+}
 host_mend() {
+  echo 0 >"$hosts_cgroup/$1/cgroup.freeze"
   ip link set dev "$1" master "$(cat "$hosts/$1/bridge")"
   ip netns exec "$1" nft 'add table inet firewall; delete table inet firewall'
 }
@@ -159,6 +176,7 @@ undo() {
   local dir
   for dir in "$hosts"/*/root; do
     dir=${dir%/root}
+    [ -z "${JOURNALS:-}" ] || on "${dir##*/}" journalctl >"$JOURNALS/${dir##*/}.log" || true
     # shellcheck disable=SC2154
     [ "$status" -eq 0 ] || on "${dir##*/}" "journalctl --quiet --lines 2000 --unit 'countersign*' --unit patroni" |
       grep -E 'WARN|ERROR|exited|this coordinator|promot' | tail -n 12 | cut -c1-250 || true
