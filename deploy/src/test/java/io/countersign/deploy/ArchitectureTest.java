@@ -252,7 +252,7 @@ class ArchitectureTest {
     List<String> bottomUp =
         words(
             """
-            internal.io internal.text time time.internal log
+            internal.io internal.net internal.text time time.internal log
             internal.ed25519 thresholdrsa engine.internal engine
             internal.x509 internal.ssh internal.inventory internal.sealed internal.software
             evidence.internal.form evidence.internal.key evidence.internal.request evidence.internal

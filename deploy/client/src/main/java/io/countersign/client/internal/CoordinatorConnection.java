@@ -3,6 +3,7 @@ package io.countersign.client.internal;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.countersign.client.ClientException;
+import io.countersign.client.internal.http.PinnedOrigin;
 import io.countersign.client.internal.http.Proxies;
 import io.countersign.client.internal.http.WebAnswer;
 import io.countersign.client.internal.http.WebClient;
@@ -121,7 +122,8 @@ public final class CoordinatorConnection {
    */
   public byte[] send(String target, Duration timeout, UnaryOperator<HttpRequest.Builder> complete)
       throws InterruptedException {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + target));
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(PinnedOrigin.routed(base) + target));
     HttpRequest.Builder whole = complete.apply(request.timeout(timeout));
     jobCall.apply(whole.build()).forEach(piece -> whole.header(JobCall.HEADER, piece));
     return send(whole.build());
@@ -195,7 +197,11 @@ public final class CoordinatorConnection {
   private WebAnswer fetch(WebClient any, long sequence) throws InterruptedException, IOException {
     String path = "/v1/records/" + sequence;
     return any.exchange(
-        HttpRequest.newBuilder(URI.create(base + path)).timeout(ANSWER).GET().build(), maxAnswer);
+        HttpRequest.newBuilder(URI.create(PinnedOrigin.routed(base) + path))
+            .timeout(ANSWER)
+            .GET()
+            .build(),
+        maxAnswer);
   }
 
   private static ClientException problem(int status, byte[] body) {

@@ -2,8 +2,8 @@ package io.countersign.deploy.ceremony;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.UnjudgedTls;
+import io.countersign.protocol.internal.net.Routes;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,7 +63,7 @@ final class RelayClient implements AutoCloseable {
     while (!isClosed()) {
       try (Socket plain = new Socket()) {
         plain.connect(
-            new InetSocketAddress(table.host(), table.port()), (int) CONNECT_TIMEOUT.toMillis());
+            Routes.SYSTEM.to(table.host(), table.port()), (int) CONNECT_TIMEOUT.toMillis());
         last = "";
         reached = System.nanoTime();
         try {

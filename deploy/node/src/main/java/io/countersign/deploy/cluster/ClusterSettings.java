@@ -70,6 +70,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
         jvm-shutdown-hooks = on
         # Unused, and initialising it takes a tenth of a node's start-up time.
         java-flight-recorder.enabled = off
+        io.dns.inet-address.provider-object = "io.countersign.deploy.cluster.internal.RoutedDns"
         actor {
           provider = cluster
           allow-java-serialization = off

@@ -1,6 +1,7 @@
 package io.countersign.deploy.guard;
 
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.protocol.internal.net.Routes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -46,10 +47,10 @@ final class DnsCache {
     this.threads = threads;
   }
 
-  /** Creates a cache that uses the system resolver. */
-  static DnsCache ofThisMachine() {
+  /** Creates a cache that uses the system resolver, for a socket that has bound this host. */
+  static DnsCache ofThisMachine(String bound) {
     return new DnsCache(
-        InetAddress::getByName,
+        host -> Routes.SYSTEM.between(bound, host),
         Executors.newCachedThreadPool(
             task -> {
               Thread thread = new Thread(task, "look-up");
@@ -61,11 +62,12 @@ final class DnsCache {
   /** Returns the last good address immediately, or empty if there is none yet. */
   Optional<InetSocketAddress> of(Endpoint endpoint) {
     Entry entry = entries.computeIfAbsent(endpoint, any -> new Entry());
-    if (LITERAL.matcher(endpoint.host()).matches()) {
-      if (entry.address == null) {
-        resolve(endpoint, entry); // An IP literal needs no DNS query.
-      }
-    } else if (entry.resolving.compareAndSet(false, true)) {
+    if (entry.address == null && LITERAL.matcher(endpoint.host()).matches()) {
+      // An IP literal needs no DNS query, but may turn out to be this machine's behind NAT.
+      InetSocketAddress literal = new InetSocketAddress(endpoint.host(), endpoint.port());
+      entry.address = literal.isUnresolved() ? null : literal;
+    }
+    if (entry.resolving.compareAndSet(false, true)) {
       threads.execute(
           () -> {
             resolve(endpoint, entry);

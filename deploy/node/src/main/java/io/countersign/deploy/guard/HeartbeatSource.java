@@ -161,7 +161,7 @@ public final class HeartbeatSource implements AutoCloseable {
           sealer,
           keys,
           clock,
-          DnsCache.ofThisMachine(),
+          DnsCache.ofThisMachine(config.bind().listen().host()),
           counters,
           log);
     } finally {

@@ -32,7 +32,7 @@ public final class SatellitePort implements SatelliteLink {
   private static final int MOST_WAITING = 64;
 
   private final Function<String, Optional<Endpoint>> satellites;
-  private final DnsCache addresses = DnsCache.ofThisMachine();
+  private final DnsCache addresses = DnsCache.ofThisMachine("0.0.0.0");
 
   /** Sends in the background, because sending may block and the guard must not. */
   private final ThreadPoolExecutor sender =

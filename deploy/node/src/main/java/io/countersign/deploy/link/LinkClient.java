@@ -65,7 +65,7 @@ public final class LinkClient implements DeviceLink {
     Pair<SourceQueueWithComplete<ByteString>, CompletionStage<Done>> streams =
         Tcp.get(system)
             .outgoingConnectionWithTls(
-                new InetSocketAddress(device.host(), device.port()),
+                InetSocketAddress.createUnresolved(device.host(), device.port()),
                 () -> tls.client(device.host(), device.port()),
                 Optional.empty(),
                 List.of(),

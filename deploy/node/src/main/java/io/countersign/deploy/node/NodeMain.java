@@ -11,8 +11,8 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.guard.HeartbeatSource;
 import io.countersign.deploy.guard.SatelliteNode;
 import io.countersign.deploy.guard.SoftwareHash;
-import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.membership.internal.OwnEntry;
+import io.countersign.deploy.membership.internal.OwnHost;
 import io.countersign.deploy.node.internal.ServiceRole;
 import io.countersign.deploy.node.internal.SharedNode;
 import io.countersign.deploy.tls.TlsException;
@@ -74,7 +74,7 @@ public final class NodeMain {
         readAhead(AkkaClassLoader.of(config.role()));
       }
       try (NodeKeys keys = NodeKeys.open(config, clock)) {
-        return new NodeMain(conf, Moves.applied(config, keys.ring()), keys, clock, parts)
+        return new NodeMain(conf, OwnHost.settle(config, keys.ring()), keys, clock, parts)
             .run(keys)
             .code();
       }

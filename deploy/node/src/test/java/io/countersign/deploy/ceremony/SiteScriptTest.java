@@ -69,6 +69,11 @@ class SiteScriptTest {
   }
 
   @Test
+  void aHostAdmitsItself() {
+    assertThat(new FirewallRules(example).lines()).anyMatch(line -> line.contains("from itself"));
+  }
+
+  @Test
   void eachHostHasOneCommand() {
     String rest = " --plan HASH --table TABLE:7400";
     String database = " --database-url URL --database-password-file FILE";

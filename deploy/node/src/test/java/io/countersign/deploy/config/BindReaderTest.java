@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.countersign.coordinator.journal.FileJournalStore;
+import io.countersign.deploy.membership.internal.OwnHost;
+import io.countersign.protocol.internal.net.FakeNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +68,30 @@ class BindReaderTest {
     assertThat(config.bind().listen()).hasToString("0.0.0.0:25520");
     assertThat(((NodeConfig.DevicePart) config.part()).guard().orElseThrow().listen())
         .hasToString("0.0.0.0:25521");
+  }
+
+  private NodeConfig started(String text, String... addresses) throws IOException {
+    FakeNetwork network = new FakeNetwork("192.0.2.1", "2001:db8::1");
+    Stream.of("node.example", "api.example", "inner.example")
+        .forEach(name -> network.name(name, addresses));
+    return new OwnHost(network).applied(read(text));
+  }
+
+  @Test
+  void aNameThatOneAddressCannotCoverBindsAllInterfaces() throws IOException {
+    String wildcard = "bind.host = \"0.0.0.0\"";
+    for (String role : List.of(DEVICE, COORDINATOR)) {
+      assertThat(started(role, "127.0.1.1")).isEqualTo(read(role + wildcard));
+      assertThat(started(role, "192.0.2.1", "2001:db8::1")).isEqualTo(read(role + wildcard));
+    }
+  }
+
+  @Test
+  void aSingleAddressAnotherMachinesNameAndAnOperatorsChoiceStay() throws IOException {
+    assertThat(started(DEVICE, "192.0.2.1")).isEqualTo(read(DEVICE));
+    assertThat(started(DEVICE, "192.0.2.9", "2001:db8::9")).isEqualTo(read(DEVICE));
+    String chosen = DEVICE + "bind.host = inner.example";
+    assertThat(started(chosen, "192.0.2.1", "2001:db8::1")).isEqualTo(read(chosen));
   }
 
   @Test

@@ -70,8 +70,17 @@ class DnsCacheTest {
   }
 
   @Test
+  void aLiteralAddressCanBeRedirected() {
+    Endpoint outside = new Endpoint("203.0.113.7", 20001);
+    resolver.put(outside.host(), InetAddress.getLoopbackAddress());
+    assertThat(addresses.of(outside)).contains(new InetSocketAddress("203.0.113.7", 20001));
+    lookUps();
+    assertThat(addresses.of(outside)).contains(new InetSocketAddress("127.0.0.1", 20001));
+  }
+
+  @Test
   void aLiteralAddressNeedsNoResolver() {
-    DnsCache real = DnsCache.ofThisMachine();
+    DnsCache real = DnsCache.ofThisMachine("0.0.0.0");
     assertThat(real.of(new Endpoint("127.0.0.1", 20001)))
         .contains(new InetSocketAddress("127.0.0.1", 20001));
     assertThat(real.of(new Endpoint("::1", 20001))).isPresent();

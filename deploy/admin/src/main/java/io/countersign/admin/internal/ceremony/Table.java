@@ -10,11 +10,12 @@ import io.countersign.deploy.config.internal.Sites;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.net.Network;
+import io.countersign.protocol.internal.net.Routes;
 import java.io.IOException;
-import java.net.DatagramSocket;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -27,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The table of a ceremony between machines.
@@ -89,7 +91,11 @@ public record Table(Path home, LocalSeats own, Endpoint listen, Clock clock, Lis
                 roster -> listener.progress("the roster is " + String.join(" ", roster.words())),
                 listener::progress,
                 clock)) {
-      listening.accept(everywhere ? new Endpoint(ownAddress(), listen.port()) : listen);
+      if (everywhere) {
+        announce(listening);
+      } else {
+        listening.accept(listen);
+      }
       fault =
           own.seats().isEmpty()
               ? run.await(new CompletableFuture<>())
@@ -135,33 +141,42 @@ public record Table(Path home, LocalSeats own, Endpoint listen, Clock clock, Lis
   }
 
   /**
-   * Returns the address from which this machine reaches the sites, since they may not know its
-   * name. Without sites, returns that name.
+   * Announces the address from which this machine reaches the sites, since they may not know its
+   * name, and one of the other IP version. Without sites, announces that name.
    */
-  private String ownAddress() {
-    List<InetAddress> routes =
-        Sites.hosts(own.plan()).stream().flatMap(host -> routeTo(host).stream()).toList();
-    return routes.stream()
-        .min(Comparator.comparing(InetAddress::isLoopbackAddress))
-        .map(InetAddress::getHostAddress)
-        .map(text -> text.contains(":") ? "[" + text + "]" : text)
-        .orElseGet(Table::ownName);
+  private void announce(Consumer<Endpoint> listening) {
+    List<InetAddress> sources =
+        Sites.hosts(own.plan()).stream()
+            .flatMap(this::sourcesFor)
+            .sorted(Comparator.comparing(InetAddress::isLoopbackAddress))
+            .toList();
+    listening.accept(
+        new Endpoint(
+            sources.isEmpty() ? ownName() : Routes.literal(sources.get(0)), listen.port()));
+    sources.stream()
+        .filter(one -> !one.isLoopbackAddress() && one.getClass() != sources.get(0).getClass())
+        .findFirst()
+        .ifPresent(
+            other ->
+                listener.progress(
+                    "A host that has only IPv%d gives --table '%s:%d'"
+                        .formatted(
+                            other instanceof Inet6Address ? 6 : 4,
+                            Routes.literal(other),
+                            listen.port())));
   }
 
-  /** Connecting a datagram socket chooses the route, and sends nothing. */
-  private Optional<InetAddress> routeTo(Sites.Host host) {
-    InetSocketAddress device = new InetSocketAddress(host.address(), listen.port());
-    if (device.isUnresolved()) {
+  private Stream<InetAddress> sourcesFor(Sites.Host host) {
+    Network network = new Network();
+    try {
+      return network.addresses(host.address()).stream()
+          .flatMap(address -> network.sourceFor(address).stream())
+          .filter(source -> !source.isAnyLocalAddress());
+    } catch (UnknownHostException e) {
       listener.progress(
           "warning: this machine cannot resolve %s, the host of %s: check the ring file"
               .formatted(host.address(), host.name()));
-      return Optional.empty();
-    }
-    try (DatagramSocket socket = new DatagramSocket()) {
-      socket.connect(device);
-      return Optional.of(socket.getLocalAddress()).filter(local -> !local.isAnyLocalAddress());
-    } catch (SocketException noRoute) {
-      return Optional.empty();
+      return Stream.empty();
     }
   }
 

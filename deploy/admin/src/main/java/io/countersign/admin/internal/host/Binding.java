@@ -1,61 +1,71 @@
 package io.countersign.admin.internal.host;
 
 import com.typesafe.config.ConfigUtil;
+import io.countersign.deploy.membership.internal.OwnHost;
+import io.countersign.protocol.internal.net.Network;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.List;
+import java.util.Map;
 
 /** Chooses the local address of a node that others know by a host name or IP address. */
 public final class Binding {
-  private static final Pattern NO_LOOKUP = Pattern.compile("localhost|[0-9.]+|\\[.*]");
+  /** Each socket's name in {@code bind}, and the setting with its address. */
+  private static final List<Map.Entry<String, String>> OTHER_SOCKETS =
+      List.of(
+          Map.entry("api", "coordinator.api"),
+          Map.entry("guard", "device.guard.listen"),
+          Map.entry("held-keys", "held-keys.listen"),
+          Map.entry("console", "console.listen"));
 
   private Binding() {}
 
   /** Returns true if a host resolves to an address of this machine. */
-  public static boolean isLocal(String host) throws SocketException {
-    Optional<InetAddress> address = resolved(host);
-    return address.isPresent() && isLocal(address.get());
-  }
-
-  private static boolean isLocal(InetAddress address) throws SocketException {
-    return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+  public static boolean isLocal(String host) {
+    Network network = new Network();
+    return resolved(host, network).stream().anyMatch(network::isLocal);
   }
 
   /** Returns the host itself if others can reach a socket that binds it, or else a wildcard. */
-  public static String of(String host) throws SocketException {
-    return of(host, resolved(host));
+  public static String of(String host) {
+    return of(host, new Network());
   }
 
-  static String of(String host, Optional<InetAddress> resolved) throws SocketException {
-    if (resolved.isEmpty()) {
-      return "0.0.0.0";
+  static String of(String host, Network network) {
+    List<InetAddress> all = resolved(host, network);
+    if (all.stream().anyMatch(network::isLocal)) {
+      return new OwnHost(network).bound(host);
     }
-    InetAddress address = resolved.get();
-    // Debian's /etc/hosts gives a machine's own name the address 127.0.1.1.
-    if (address.isLoopbackAddress() ? NO_LOOKUP.matcher(host).matches() : isLocal(address)) {
-      return host;
-    }
-    return address instanceof Inet6Address ? "::" : "0.0.0.0";
+    return !all.isEmpty() && all.get(0) instanceof Inet6Address ? "::" : OwnHost.WILDCARD;
   }
 
-  /** Gives a node the {@code bind} that it needs on this machine, unless it has one. */
-  public static void applyTo(ConfigFile config) throws SocketException {
+  /**
+   * Gives a node behind NAT a {@code bind}, unless it has one. A socket with an address of this
+   * machine keeps it. {@link OwnHost} handles this machine's own names.
+   */
+  public static void applyTo(ConfigFile config) {
     String host = config.endpoint("listen").host();
-    String local = of(host);
-    if (!local.equals(host) && !config.has("bind")) {
-      config.set("bind", "{ host = " + ConfigUtil.quoteString(local) + " }");
+    if (isLocal(host) || config.has("bind")) {
+      return;
     }
+    StringBuilder bind = new StringBuilder("{ host = " + ConfigUtil.quoteString(of(host)));
+    for (Map.Entry<String, String> socket : OTHER_SOCKETS) {
+      if (config.has(socket.getValue())) {
+        String own = config.endpoint(socket.getValue()).host();
+        if (isLocal(own)) {
+          bind.append(", %s.host = %s".formatted(socket.getKey(), ConfigUtil.quoteString(own)));
+        }
+      }
+    }
+    config.set("bind", bind + " }");
   }
 
-  private static Optional<InetAddress> resolved(String host) {
+  private static List<InetAddress> resolved(String host, Network network) {
     try {
-      return Optional.of(InetAddress.getByName(host));
+      return network.addresses(host);
     } catch (UnknownHostException e) {
-      return Optional.empty();
+      return List.of();
     }
   }
 }

@@ -27,7 +27,6 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.internal.record.RingSites;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -175,10 +174,7 @@ public final class Installer {
     } else {
       ConfigFile config = new ConfigFile(conf);
       complete.applyTo(config, role, listener);
-      if (RingSites.names(ring).stream()
-          .anyMatch(site -> RingSites.nodes(ring, site).contains(party.name()))) {
-        Binding.applyTo(config);
-      }
+      Binding.applyTo(config);
       new MachineCards(newcomer.keys()).applyTo(config, ring.agentsAt(party.name()));
       config.save();
       if (role == Role.DEVICE) {

@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.ed25519.Sodium;
+import io.countersign.protocol.internal.net.Network;
 import io.countersign.protocol.internal.record.RingSites;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -80,6 +81,15 @@ public record LaterHost(Path home, NodeSettings settings) {
       if (coordinator.isPresent() && Newcomer.of(home, coordinator.get()).isIn(ring)) {
         settings.requireComplete(Role.COORDINATOR, ring.inForce(Role.COORDINATOR).size());
         database.ifPresent(one -> HostCheck.requireUsable(site, one, Optional.of(ring.genesis())));
+      }
+    }
+  }
+
+  /** Checks that a new site can reach the ring's nodes, before it is installed. */
+  public void requireReach(Ring ring, Listener listener) throws IOException {
+    for (String site : RingSites.names(ring)) {
+      if (Newcomer.of(home, site).isIn(ring)) {
+        new Reach(new Network(), listener).require(ring, site);
       }
     }
   }

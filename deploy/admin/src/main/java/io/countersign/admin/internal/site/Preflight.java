@@ -3,13 +3,16 @@ package io.countersign.admin.internal.site;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.Binding;
 import io.countersign.admin.internal.site.Problem.Cause;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.Sites;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.net.Routes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,17 +36,37 @@ final class Preflight implements Closeable {
 
   private final Sites.Host host;
   private final Peers peers;
-  private final Function<Endpoint, InetSocketAddress> resolver;
+  private final Function<Port, InetSocketAddress> resolver;
   private final ProbePorts ports;
 
   /** Binds the host's ports, and answers on them until it is closed. */
-  Preflight(Sites.Host host, Peers peers, Function<Endpoint, InetSocketAddress> resolver)
+  Preflight(Sites.Host host, Peers peers, Function<Port, InetSocketAddress> resolver)
       throws IOException {
     this.host = host;
     this.peers = peers;
     this.resolver = resolver;
     this.ports = ProbePorts.bind(Port.of(host.seats()));
     ports.answer(peers::answer);
+  }
+
+  /** Returns the choice of addresses that the host's nodes will make. */
+  static Function<Port, InetSocketAddress> resolver(Sites.Host host, Routes routes) {
+    List<Integer> own =
+        Port.of(host.seats()).stream()
+            .filter(port -> !port.udp())
+            .map(port -> port.address().port())
+            .toList();
+    routes.own(host.address(), () -> own);
+    String bound = Binding.of(host.address());
+    return port -> {
+      Endpoint at = port.address();
+      try {
+        return new InetSocketAddress(
+            port.udp() ? routes.between(bound, at.host()) : routes.to(at.host()), at.port());
+      } catch (UnknownHostException e) {
+        return InetSocketAddress.createUnresolved(at.host(), at.port());
+      }
+    };
   }
 
   static long ticks() {
@@ -65,7 +88,7 @@ final class Preflight implements Closeable {
   }
 
   private Link probe(Link link) {
-    InetSocketAddress address = resolver.apply(link.port().address());
+    InetSocketAddress address = resolver.apply(link.port());
     Probe question = peers.probe(link.port());
     try {
       if (link.port().udp()) {

@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.host.Binding;
 import io.countersign.admin.internal.site.Problem.Cause;
+import io.countersign.protocol.internal.net.Network;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -14,6 +15,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -140,6 +142,9 @@ final class ProbePorts implements Closeable {
     if (address.isUnresolved()) {
       throw new Unanswered(Cause.UNRESOLVED);
     }
+    if (new Network().sourceFor(address.getAddress()).isEmpty()) {
+      throw new Unanswered(Cause.NO_NETWORK);
+    }
     Socket socket = new Socket();
     try (socket) {
       socket.connect(address, TIMEOUT_MILLIS);
@@ -173,8 +178,9 @@ final class ProbePorts implements Closeable {
       Optional.ofNullable(channels.get(from))
           .orElseThrow()
           .send(ByteBuffer.wrap(probe.encoded()), address);
-    } catch (IOException e) {
-      throw new Unanswered(Cause.LOST);
+    } catch (IOException | UnsupportedAddressTypeException e) {
+      boolean routed = new Network().sourceFor(address.getAddress()).isPresent();
+      throw new Unanswered(routed ? Cause.LOST : Cause.NO_NETWORK);
     }
   }
 

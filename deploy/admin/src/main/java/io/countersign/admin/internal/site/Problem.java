@@ -11,10 +11,14 @@ import java.util.List;
  * @param seconds by how much that host's clock is ahead
  */
 record Problem(int link, int run, Cause cause, long seconds) {
+  static final String COMMON_VERSION =
+      "Give both hosts and their names a common IP version, or add the route";
+
   enum Cause {
     UNRESOLVED("the name does not resolve"),
     REFUSED("the connection is refused"),
     NO_ROUTE("the connection times out or has no route"),
+    NO_NETWORK("no route leads to any of its IPv4 or IPv6 addresses"),
     STRANGER("no 'ring join' answers there"),
     OTHER_PLAN("a 'ring join' with another plan answers there"),
     OTHER_NODE("another node of the plan answers there"),
@@ -48,6 +52,9 @@ record Problem(int link, int run, Cause cause, long seconds) {
   }
 
   private String advice(Sites.Host from, Sites.Host to) {
+    if (cause == Cause.NO_NETWORK) {
+      return COMMON_VERSION;
+    }
     String name =
         "that %s leads from %s to %s; if the ring file has a wrong name, correct it and start a new plan"
             .formatted(to.address(), from.name(), from.equals(to) ? "itself" : to.name());
@@ -55,7 +62,7 @@ record Problem(int link, int run, Cause cause, long seconds) {
       return "Check in DNS or /etc/hosts " + name;
     }
     return from.equals(to)
-        ? "Behind NAT, give the name a local address in /etc/hosts. Check the firewall, and " + name
+        ? "Let its firewall admit the loopback interface, and check " + name
         : "Open or forward that port for %s in the firewalls, and check %s"
             .formatted(from.address(), name);
   }

@@ -15,10 +15,12 @@ import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.membership.internal.Moves;
+import io.countersign.deploy.membership.internal.OwnHost;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.net.Network;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.LogArchive;
 import io.countersign.protocol.log.LogVerification.Damaged;
@@ -266,7 +268,11 @@ final class NodeCheck {
     }
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.getByName(listen.host()), listen.port()), 1);
+      socket.bind(
+          new InetSocketAddress(
+              InetAddress.getByName(new OwnHost(new Network()).bound(listen.host())),
+              listen.port()),
+          1);
       return Diagnoses.good("address", listen + " is free");
     } catch (IOException e) {
       return Diagnoses.wrong(

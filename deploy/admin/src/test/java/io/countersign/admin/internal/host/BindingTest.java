@@ -2,17 +2,16 @@ package io.countersign.admin.internal.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.protocol.internal.net.FakeNetwork;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BindingTest {
-  private static String of(String host, String address) throws IOException {
-    return Binding.of(host, Optional.of(InetAddress.getByName(address)));
+  private static String of(String host, String... addresses) {
+    return Binding.of(host, new FakeNetwork("192.0.2.1", "2001:db8::1").name(host, addresses));
   }
 
   @Test
@@ -20,9 +19,27 @@ class BindingTest {
     assertThat(of("fra.example", "127.0.1.1")).isEqualTo("0.0.0.0");
     assertThat(of("fra.example", "203.0.113.7")).isEqualTo("0.0.0.0");
     assertThat(of("fra.example", "2001:db8::7")).isEqualTo("::");
-    assertThat(Binding.of("fra.example", Optional.empty())).isEqualTo("0.0.0.0");
+    assertThat(Binding.of("fra.example", new FakeNetwork())).isEqualTo("0.0.0.0");
+    assertThat(of("fra.example", "192.0.2.1", "2001:db8::1")).isEqualTo("0.0.0.0");
+    assertThat(of("fra.example", "203.0.113.7", "2001:db8::1")).isEqualTo("0.0.0.0");
+    assertThat(of("fra.example", "192.0.2.1")).isEqualTo("fra.example");
     assertThat(of("127.0.0.1", "127.0.0.1")).isEqualTo("127.0.0.1");
     assertThat(of("localhost", "127.0.0.1")).isEqualTo("localhost");
+  }
+
+  @Test
+  void anApiOnLoopbackIsNotOpenedToOthers(@TempDir Path folder) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("node.conf"),
+            """
+        listen { host = "203.0.113.7", port = 7100 }
+        coordinator { api { host = "127.0.0.1", port = 7443 } }
+        """);
+    ConfigFile config = new ConfigFile(file);
+    Binding.applyTo(config);
+    config.save();
+    assertThat(file).content().contains("host = \"0.0.0.0\", api.host = \"127.0.0.1\"");
   }
 
   @Test

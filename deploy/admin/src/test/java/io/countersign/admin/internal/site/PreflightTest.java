@@ -59,7 +59,10 @@ class PreflightTest {
         name,
         new Running(
             peers,
-            new Preflight(host, peers, at -> detours.getOrDefault(name + " " + at, socket(at)))));
+            new Preflight(
+                host,
+                peers,
+                to -> detours.getOrDefault(name + " " + to.address(), socket(to.address())))));
   }
 
   private void start(String... names) throws IOException {

@@ -57,6 +57,17 @@ public final class Proxies {
     return https.value().isEmpty() && http.value().isEmpty();
   }
 
+  /** Returns true if neither the variables nor Java name a proxy for this address. */
+  boolean isDirect(URI uri) {
+    ProxySelector java = ProxySelector.getDefault();
+    try {
+      return variableFor(uri.toURL()).isEmpty()
+          && (java == null || java.select(uri).stream().allMatch(Proxy.NO_PROXY::equals));
+    } catch (MalformedURLException e) {
+      return false;
+    }
+  }
+
   private Optional<Variable> variableFor(URL url) {
     Variable variable = url.getProtocol().equals("https") ? https : http;
     int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The connections that each host of a planned ring must admit from other hosts. */
+/** The connections that each host of a planned ring must admit. */
 public record FirewallRules(Plan plan) {
 
   /** Returns the rules of each site's hosts, and then of the nodes that belong to no site. */
@@ -25,6 +25,8 @@ public record FirewallRules(Plan plan) {
     if (plan.seats(Role.COORDINATOR).size() > 1) {
       lines.add("  the coordinators' database, from " + hosts(of(Role.COORDINATOR), ""));
     }
+    lines.add("  each host's own ports, from itself: on the loopback interface, and from its name");
+    lines.add("  a name stands for all its IPv4 and IPv6 addresses");
     return lines;
   }
 

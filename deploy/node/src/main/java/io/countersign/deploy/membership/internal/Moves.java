@@ -45,8 +45,7 @@ public final class Moves {
         config.retention());
   }
 
-  private static NodeConfig.Part part(
-      NodeConfig.Part part, UnaryOperator<Endpoint> host, boolean split) {
+  static NodeConfig.Part part(NodeConfig.Part part, UnaryOperator<Endpoint> host, boolean split) {
     if (part instanceof NodeConfig.DevicePart device) {
       return new NodeConfig.DevicePart(
           device.shares(),

@@ -2,10 +2,10 @@ package io.countersign.service.internal.logon;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.Secrets;
+import io.countersign.protocol.internal.net.Routes;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.PortUnreachableException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -64,7 +64,7 @@ final class RadiusModule implements PasswordModule {
   private RadiusRequest.Answer ask(Endpoint server, RadiusRequest request)
       throws IOException, GeneralSecurityException {
     try (DatagramSocket socket = new DatagramSocket()) {
-      socket.connect(InetAddress.getAllByName(server.host())[0], server.port());
+      socket.connect(Routes.SYSTEM.to(server.host()), server.port());
       byte[] bytes = request.bytes();
       for (int attempt = 0; attempt < settings.attempts(); attempt++) {
         socket.send(new DatagramPacket(bytes, bytes.length));

@@ -201,6 +201,7 @@ public final class DeviceJoin {
       }
     } else {
       host.requireFit(ring);
+      host.requireReach(ring, Console::say);
       Installation.Result result =
           new Installation(file, fingerprint, Map.of(), settings).applyTo(home, Console::say);
       InstallCommand.report(result, host.nodes(ring), options.json());

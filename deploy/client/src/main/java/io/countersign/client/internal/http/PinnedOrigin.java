@@ -1,0 +1,33 @@
+package io.countersign.client.internal.http;
+
+import io.countersign.protocol.internal.net.Routes;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+
+/** Addresses a server that is trusted by its key, so that its URL need not have its name. */
+public final class PinnedOrigin {
+  private PinnedOrigin() {}
+
+  /**
+   * Returns {@code https://HOST:PORT} with the address that {@link Routes} chooses, if Java's HTTP
+   * client would take another. A proxy gets the name.
+   */
+  public static String routed(String origin) {
+    URI named = URI.create(origin);
+    if (named.getHost() == null || !Proxies.SYSTEM.isDirect(named)) {
+      return origin;
+    }
+    try {
+      InetAddress chosen = Routes.SYSTEM.to(named.getHost());
+      if (chosen.equals(InetAddress.getAllByName(named.getHost())[0])) {
+        return origin;
+      }
+      String literal =
+          "https://" + Routes.literal(chosen) + (named.getPort() < 0 ? "" : ":" + named.getPort());
+      return Proxies.SYSTEM.isDirect(URI.create(literal)) ? literal : origin;
+    } catch (UnknownHostException reportedByTheCall) {
+      return origin;
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.countersign.protocol.internal.net;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Chooses the address at which this machine reaches a host. Java and Akka take a name's IPv4
+ * address even where no route leads to it. Methods may block. Thread-safe.
+ */
+public final class Routes {
+  /** This process's. */
+  public static final Routes SYSTEM = new Routes(new Network(), System::nanoTime);
+
+  static final Duration RECHECK = Duration.ofMinutes(5);
+
+  private final Network network;
+  private final LongSupplier nanos;
+  private final Map<String, Supplier<List<Integer>>> ownPorts = new ConcurrentHashMap<>();
+  private final Map<InetAddress, Hairpin> hairpins = new ConcurrentHashMap<>();
+
+  /** Whether NAT led this machine's connection to its public address back to it, and when. */
+  private record Hairpin(boolean works, long at) {}
+
+  public Routes(Network network, LongSupplier nanos) {
+    this.network = network;
+    this.nanos = nanos;
+  }
+
+  /**
+   * Declares a host by which others know this machine. It leads to the loopback address once one of
+   * its TCP ports is seen to answer only there. The name alone proves nothing, because several
+   * machines may share one public address.
+   */
+  public void own(String host, Supplier<List<Integer>> ports) {
+    ownPorts.put(host, ports);
+  }
+
+  /** Returns the host's first address that has a route, or else its first. */
+  public InetAddress to(String host) throws UnknownHostException {
+    return choose(host, network.addresses(host));
+  }
+
+  /** Returns a socket address, which is unresolved if the host is unknown. */
+  public InetSocketAddress to(String host, int port) {
+    try {
+      return new InetSocketAddress(to(host), port);
+    } catch (UnknownHostException e) {
+      return InetSocketAddress.createUnresolved(host, port);
+    }
+  }
+
+  /** Chooses for a bound socket, which has only one IP version unless it has bound a wildcard. */
+  public InetAddress between(String bound, String host) throws UnknownHostException {
+    List<InetAddress> all = network.addresses(host);
+    if (all.size() == 1) {
+      return choose(host, all);
+    }
+    InetAddress local = network.addresses(bound).get(0);
+    List<InetAddress> alike =
+        all.stream().filter(one -> one.getClass() == local.getClass()).toList();
+    return choose(host, local.isAnyLocalAddress() || alike.isEmpty() ? all : alike);
+  }
+
+  private InetAddress choose(String host, List<InetAddress> all) {
+    InetAddress chosen =
+        all.size() == 1
+            ? all.get(0)
+            : all.stream()
+                .filter(one -> network.sourceFor(one).isPresent())
+                .findFirst()
+                .orElse(all.get(0));
+    Supplier<List<Integer>> ports = ownPorts.get(host);
+    return ports != null && !network.isLocal(chosen) && lacksHairpin(chosen, ports)
+        ? InetAddress.getLoopbackAddress()
+        : chosen;
+  }
+
+  private boolean lacksHairpin(InetAddress outside, Supplier<List<Integer>> ports) {
+    long now = nanos.getAsLong();
+    Hairpin known = hairpins.get(outside);
+    if (known == null || now - known.at() >= RECHECK.toNanos()) {
+      for (int port : ports.get()) {
+        if (network.accepts(InetAddress.getLoopbackAddress(), port)) {
+          known = new Hairpin(network.accepts(outside, port), now);
+          hairpins.put(outside, known);
+          break;
+        }
+      }
+    }
+    return known != null && !known.works();
+  }
+
+  /** Returns an address as the host of a URL. */
+  public static String literal(InetAddress address) {
+    return address instanceof Inet6Address
+        ? "[" + address.getHostAddress() + "]"
+        : address.getHostAddress();
+  }
+}
