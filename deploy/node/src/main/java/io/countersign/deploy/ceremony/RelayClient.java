@@ -2,7 +2,7 @@ package io.countersign.deploy.ceremony;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.UnjudgedTls;
-import io.countersign.protocol.internal.net.Routes;
+import io.countersign.protocol.internal.net.HostRoutes;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -63,7 +63,7 @@ final class RelayClient implements AutoCloseable {
     while (!isClosed()) {
       try (Socket plain = new Socket()) {
         plain.connect(
-            Routes.SYSTEM.to(table.host(), table.port()), (int) CONNECT_TIMEOUT.toMillis());
+            HostRoutes.SYSTEM.to(table.host(), table.port()), (int) CONNECT_TIMEOUT.toMillis());
         last = "";
         reached = System.nanoTime();
         try {

@@ -5,7 +5,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.guard.SatelliteReceipt;
 import io.countersign.protocol.guard.SignedSatelliteOrder;
-import io.countersign.protocol.internal.net.Routes;
+import io.countersign.protocol.internal.net.HostRoutes;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -51,7 +51,7 @@ public final class SatelliteClient {
   public Optional<SatelliteReceipt> bring(SignedSatelliteOrder order, Ring.Party satellite)
       throws IOException {
     Endpoint endpoint = Endpoint.parse(satellite.address());
-    InetSocketAddress address = Routes.SYSTEM.to(endpoint.host(), endpoint.port());
+    InetSocketAddress address = HostRoutes.SYSTEM.to(endpoint.host(), endpoint.port());
     if (address.isUnresolved()) {
       throw new UnknownHostException("the host of " + satellite.name() + ", " + endpoint.host());
     }

@@ -3,9 +3,9 @@ package io.countersign.deploy.cluster;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.net.HostRoutes;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ public final class Seeds {
 
   private static boolean refuses(Endpoint node) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(new InetSocketAddress(node.host(), node.port()), CONNECT_MILLIS);
+      socket.connect(HostRoutes.SYSTEM.to(node.host(), node.port()), CONNECT_MILLIS);
       return false;
     } catch (IOException e) {
       return e instanceof ConnectException;

@@ -1,7 +1,7 @@
 package io.countersign.deploy.guard;
 
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.protocol.internal.net.Routes;
+import io.countersign.protocol.internal.net.HostRoutes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -50,7 +50,7 @@ final class DnsCache {
   /** Creates a cache that uses the system resolver, for a socket that has bound this host. */
   static DnsCache ofThisMachine(String bound) {
     return new DnsCache(
-        host -> Routes.SYSTEM.between(bound, host),
+        host -> HostRoutes.SYSTEM.between(bound, host),
         Executors.newCachedThreadPool(
             task -> {
               Thread thread = new Thread(task, "look-up");

@@ -51,6 +51,6 @@ public final class FakeNetwork extends Network {
 
   @Override
   public boolean accepts(InetAddress address, int port) {
-    return open.contains(Routes.literal(address) + ":" + port);
+    return open.contains(HostRoutes.literal(address) + ":" + port);
   }
 }

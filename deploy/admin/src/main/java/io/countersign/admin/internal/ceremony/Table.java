@@ -10,8 +10,8 @@ import io.countersign.deploy.config.internal.Sites;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.net.HostRoutes;
 import io.countersign.protocol.internal.net.Network;
-import io.countersign.protocol.internal.net.Routes;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -152,7 +152,7 @@ public record Table(Path home, LocalSeats own, Endpoint listen, Clock clock, Lis
             .toList();
     listening.accept(
         new Endpoint(
-            sources.isEmpty() ? ownName() : Routes.literal(sources.get(0)), listen.port()));
+            sources.isEmpty() ? ownName() : HostRoutes.literal(sources.get(0)), listen.port()));
     sources.stream()
         .filter(one -> !one.isLoopbackAddress() && one.getClass() != sources.get(0).getClass())
         .findFirst()
@@ -162,7 +162,7 @@ public record Table(Path home, LocalSeats own, Endpoint listen, Clock clock, Lis
                     "A host that has only IPv%d gives --table '%s:%d'"
                         .formatted(
                             other instanceof Inet6Address ? 6 : 4,
-                            Routes.literal(other),
+                            HostRoutes.literal(other),
                             listen.port())));
   }
 

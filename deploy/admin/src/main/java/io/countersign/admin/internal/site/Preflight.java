@@ -8,7 +8,7 @@ import io.countersign.admin.internal.site.Problem.Cause;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.Sites;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.internal.net.Routes;
+import io.countersign.protocol.internal.net.HostRoutes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,7 +50,7 @@ final class Preflight implements Closeable {
   }
 
   /** Returns the choice of addresses that the host's nodes will make. */
-  static Function<Port, InetSocketAddress> resolver(Sites.Host host, Routes routes) {
+  static Function<Port, InetSocketAddress> resolver(Sites.Host host, HostRoutes routes) {
     List<Integer> own =
         Port.of(host.seats()).stream()
             .filter(port -> !port.udp())

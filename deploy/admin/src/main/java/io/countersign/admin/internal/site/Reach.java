@@ -5,8 +5,8 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.net.HostRoutes;
 import io.countersign.protocol.internal.net.Network;
-import io.countersign.protocol.internal.net.Routes;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.Set;
@@ -37,7 +37,7 @@ record Reach(Network network, Listener listener) {
 
   void require(Port port) {
     InetSocketAddress to =
-        new Routes(network, System::nanoTime).to(port.address().host(), port.address().port());
+        new HostRoutes(network, System::nanoTime).to(port.address().host(), port.address().port());
     String cannot = "this host cannot reach " + port;
     if (to.isUnresolved()) {
       listener.progress(

@@ -22,7 +22,7 @@ import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.internal.net.Routes;
+import io.countersign.protocol.internal.net.HostRoutes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -138,7 +138,7 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home) {
           new Preflight(
               host,
               new Peers(plan, host, software, clock, Preflight::ticks),
-              Preflight.resolver(host, Routes.SYSTEM))) {
+              Preflight.resolver(host, HostRoutes.SYSTEM))) {
         if (!begun) {
           preflight.await(listener);
           listener.progress("all hosts have passed their checks");

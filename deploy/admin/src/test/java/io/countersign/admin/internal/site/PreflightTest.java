@@ -192,7 +192,7 @@ class PreflightTest {
     Sites.Host host = Sites.host(other, "ams");
     divert("fra", main("ams"), socket(Port.main(host.seats().get(0)).address()));
     Peers peers = new Peers(other, host, "build", Instant::now, ticks::get);
-    Preflight stranger = new Preflight(host, peers, PreflightTest::socket);
+    Preflight stranger = new Preflight(host, peers, to -> socket(to.address()));
     try (stranger) {
       assertFails("fra", main("ams"), "a 'ring join' with another plan");
     }
@@ -215,7 +215,7 @@ class PreflightTest {
     divert("fra", main("fra-coordinator"), socket(spare));
     start("fra");
     pass(13);
-    assertThat(at("fra").failures()).singleElement().asString().contains("NAT", "/etc/hosts");
+    assertThat(at("fra").failures()).singleElement().asString().contains("loopback interface", "to itself");
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.countersign.client.internal.http;
 
-import io.countersign.protocol.internal.net.Routes;
+import io.countersign.protocol.internal.net.HostRoutes;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -10,8 +10,8 @@ public final class PinnedOrigin {
   private PinnedOrigin() {}
 
   /**
-   * Returns {@code https://HOST:PORT} with the address that {@link Routes} chooses, if Java's HTTP
-   * client would take another. A proxy gets the name.
+   * Returns {@code https://HOST:PORT} with the address that {@link HostRoutes} chooses, if Java's
+   * HTTP client would take another. A proxy gets the name.
    */
   public static String routed(String origin) {
     URI named = URI.create(origin);
@@ -19,12 +19,14 @@ public final class PinnedOrigin {
       return origin;
     }
     try {
-      InetAddress chosen = Routes.SYSTEM.to(named.getHost());
+      InetAddress chosen = HostRoutes.SYSTEM.to(named.getHost());
       if (chosen.equals(InetAddress.getAllByName(named.getHost())[0])) {
         return origin;
       }
       String literal =
-          "https://" + Routes.literal(chosen) + (named.getPort() < 0 ? "" : ":" + named.getPort());
+          "https://"
+              + HostRoutes.literal(chosen)
+              + (named.getPort() < 0 ? "" : ":" + named.getPort());
       return Proxies.SYSTEM.isDirect(URI.create(literal)) ? literal : origin;
     } catch (UnknownHostException reportedByTheCall) {
       return origin;

@@ -9,7 +9,7 @@ import akka.io.dns.CachePolicy;
 import akka.io.dns.DnsProtocol;
 import akka.io.dns.ResourceRecord;
 import com.typesafe.config.Config;
-import io.countersign.protocol.internal.net.Routes;
+import io.countersign.protocol.internal.net.HostRoutes;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -17,7 +17,9 @@ import java.time.Duration;
 import java.util.List;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Gives Akka's TCP connections the address that {@link Routes} chooses. Only Java caches names. */
+/**
+ * Gives Akka's TCP connections the address that {@link HostRoutes} chooses. Only Java caches names.
+ */
 @SuppressWarnings("deprecation") // Artery has no other way to choose an address.
 public final class RoutedDns implements akka.io.DnsProvider {
   @Override
@@ -48,7 +50,7 @@ public final class RoutedDns implements akka.io.DnsProvider {
     private static List<ResourceRecord> records(String name) {
       CachePolicy.Ttl ttl = CachePolicy.Ttl$.MODULE$.fromPositive(Duration.ofSeconds(1));
       try {
-        InetAddress address = Routes.SYSTEM.to(name);
+        InetAddress address = HostRoutes.SYSTEM.to(name);
         return List.of(
             address instanceof Inet6Address six
                 ? new AAAARecord(name, ttl, six)

@@ -4,8 +4,8 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.net.HostRoutes;
 import io.countersign.protocol.internal.net.Network;
-import io.countersign.protocol.internal.net.Routes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -20,10 +20,10 @@ public record OwnHost(Network network) {
 
   private static final Pattern MEANT_AS_IS = Pattern.compile("(?i)(.*\\.)?localhost|[0-9.]+|.*:.*");
 
-  /** Returns the configuration with which a node runs, and tells {@link Routes} its host. */
+  /** Returns the configuration with which a node runs, and tells {@link HostRoutes} its host. */
   public static NodeConfig settle(NodeConfig stored, Ring ring) {
     NodeConfig config = new OwnHost(new Network()).applied(Moves.applied(stored, ring));
-    Routes.SYSTEM.own(config.listen().host(), () -> neighbours(config, ring));
+    HostRoutes.SYSTEM.own(config.listen().host(), () -> neighbours(config, ring));
     return config;
   }
 

@@ -2,7 +2,7 @@ package io.countersign.service.internal.audit;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.AnchoredTls;
-import io.countersign.protocol.internal.net.Routes;
+import io.countersign.protocol.internal.net.HostRoutes;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -32,7 +32,7 @@ record Collector(
 
   /** Connects a socket, and returns it or the TLS layer above it. */
   Socket connect(Socket plain) throws IOException, GeneralSecurityException {
-    plain.connect(Routes.SYSTEM.to(address.host(), address.port()), TIMEOUT_MILLIS);
+    plain.connect(HostRoutes.SYSTEM.to(address.host(), address.port()), TIMEOUT_MILLIS);
     plain.setSoTimeout(TIMEOUT_MILLIS);
     plain.setKeepAlive(true);
     if (!tls) {

@@ -2,7 +2,7 @@ package io.countersign.service.internal.logon;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.Secrets;
-import io.countersign.protocol.internal.net.Routes;
+import io.countersign.protocol.internal.net.HostRoutes;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -64,7 +64,7 @@ final class RadiusModule implements PasswordModule {
   private RadiusRequest.Answer ask(Endpoint server, RadiusRequest request)
       throws IOException, GeneralSecurityException {
     try (DatagramSocket socket = new DatagramSocket()) {
-      socket.connect(Routes.SYSTEM.to(server.host()), server.port());
+      socket.connect(HostRoutes.SYSTEM.to(server.host()), server.port());
       byte[] bytes = request.bytes();
       for (int attempt = 0; attempt < settings.attempts(); attempt++) {
         socket.send(new DatagramPacket(bytes, bytes.length));

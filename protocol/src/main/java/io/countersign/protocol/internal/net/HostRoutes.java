@@ -15,9 +15,9 @@ import java.util.function.Supplier;
  * Chooses the address at which this machine reaches a host. Java and Akka take a name's IPv4
  * address even where no route leads to it. Methods may block. Thread-safe.
  */
-public final class Routes {
+public final class HostRoutes {
   /** This process's. */
-  public static final Routes SYSTEM = new Routes(new Network(), System::nanoTime);
+  public static final HostRoutes SYSTEM = new HostRoutes(new Network(), System::nanoTime);
 
   static final Duration RECHECK = Duration.ofMinutes(5);
 
@@ -29,7 +29,7 @@ public final class Routes {
   /** Whether NAT led this machine's connection to its public address back to it, and when. */
   private record Hairpin(boolean works, long at) {}
 
-  public Routes(Network network, LongSupplier nanos) {
+  public HostRoutes(Network network, LongSupplier nanos) {
     this.network = network;
     this.nanos = nanos;
   }

@@ -7,14 +7,14 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class RoutesTest {
+class HostRoutesTest {
   private static final String FOUR = "192.0.2.1";
   private static final String SIX = "2001:db8::1";
 
   private long now;
 
-  private Routes routes(FakeNetwork network) {
-    return new Routes(network.name("fra", FOUR, SIX), () -> now);
+  private HostRoutes routes(FakeNetwork network) {
+    return new HostRoutes(network.name("fra", FOUR, SIX), () -> now);
   }
 
   @Test
@@ -27,7 +27,7 @@ class RoutesTest {
 
   @Test
   void aBoundSocketKeepsToItsVersion() throws IOException {
-    Routes both = routes(new FakeNetwork("2001:db8::2", "192.0.2.2"));
+    HostRoutes both = routes(new FakeNetwork("2001:db8::2", "192.0.2.2"));
     assertThat(both.between("2001:db8::2", "fra")).isEqualTo(ip(SIX));
     assertThat(routes(new FakeNetwork("2001:db8::2")).between("0.0.0.0", "fra")).isEqualTo(ip(SIX));
   }
@@ -35,7 +35,7 @@ class RoutesTest {
   @Test
   void theOwnNameLeadsToLoopbackOnlyWhereNatDoesNotLeadBack() throws IOException {
     FakeNetwork network = new FakeNetwork("10.0.0.2").name("ams", "192.0.2.3");
-    Routes routes = routes(network);
+    HostRoutes routes = routes(network);
     routes.own("fra", () -> List.of(7100, 7103));
     assertThat(routes.to("fra")).as("may be another machine").isEqualTo(ip(FOUR));
 
@@ -44,7 +44,7 @@ class RoutesTest {
     assertThat(routes.to("ams")).isEqualTo(ip("192.0.2.3"));
 
     network.open.clear();
-    now += Routes.RECHECK.toNanos();
+    now += HostRoutes.RECHECK.toNanos();
     assertThat(routes.to("fra")).as("while that node restarts").isEqualTo(ip("127.0.0.1"));
 
     network.open.addAll(List.of("127.0.0.1:7103", FOUR + ":7103"));
