@@ -109,6 +109,7 @@ nav:
       - develop/architecture.md
       - develop/auditing.md
       - develop/testing.md
+      - develop/testkit.md
       - develop/chaos-testing.md
       - develop/simulator.md
       - develop/fuzzing.md

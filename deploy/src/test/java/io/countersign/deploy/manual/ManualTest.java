@@ -186,13 +186,12 @@ class ManualTest {
   }
 
   @Test
-  void theChaosPageShowsTheExampleThatIsTested() throws IOException {
+  void theTestKitPageShowsTheExampleThatIsTested() throws IOException {
     String source = Files.readString(files("LoseADeviceTest\\.java").get(0));
-    int start = source.indexOf("  /** The network.");
-    String example = source.substring(start, source.indexOf("\n\n", start) + 1);
+    String example = source.substring(source.indexOf("import "));
 
-    assertThat(Files.readString(DOCS.resolve("develop/chaos-testing.md")))
-        .withFailMessage("copy LoseADeviceTest.deliver into develop/chaos-testing.md")
+    assertThat(Files.readString(DOCS.resolve("develop/testkit.md")))
+        .withFailMessage("copy LoseADeviceTest into develop/testkit.md")
         .contains("```java\n" + example + "```\n");
   }
 

@@ -17,11 +17,9 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.Purposes;
-import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
@@ -108,7 +106,8 @@ record Founding(
       }
       keys.add(
           new RingRecord.KeyEntry(
-              signed(admin, KeyRecord.TYPE, Json.write(metadata(name, sharing, devices))),
+              PairedPrimes.signed(
+                  admin, KeyRecord.TYPE, Json.write(metadata(name, sharing, devices))),
               List.of(PublicRecordEntry.of(sharing))));
     }
     AccessPolicy policy = AccessPolicy.NONE.with(new AccessPolicy.Requester(Client.NAME, "", KEYS));
@@ -135,7 +134,9 @@ record Founding(
             agents,
             keys,
             List.of());
-    String record = signed(admin, RingRecord.TYPE, new Configuration(first, policy).firstPayload());
+    String record =
+        PairedPrimes.signed(
+            admin, RingRecord.TYPE, new Configuration(first, policy).firstPayload());
     FixtureRing known = new FixtureRing(record, FixtureRing.pinned(record), dealt).with(frost);
     return new Founding(
         record,
@@ -178,10 +179,5 @@ record Founding(
         devices.stream().collect(Collectors.toMap(device -> device, device -> QUORUM)),
         false,
         type == KeyType.RSA);
-  }
-
-  private static String signed(RSAPrivateCrtKeySpec key, String type, byte[] payload) {
-    String serial = Ring.serial(RecordKeys.rsa(key.getModulus(), key.getPublicExponent()));
-    return Jws.sign("RS256", type, serial, payload, bytes -> PairedPrimes.sign(key, bytes)).text();
   }
 }

@@ -1,0 +1,184 @@
+package io.countersign.deploy.testkit;
+
+import io.countersign.agent.Card;
+import io.countersign.deploy.simulate.internal.fixture.DerivedKeys;
+import io.countersign.deploy.simulate.internal.fixture.FixtureEngine;
+import io.countersign.deploy.simulate.internal.fixture.FixtureRing;
+import io.countersign.deploy.simulate.internal.fixture.PairedPrimes;
+import io.countersign.deploy.simulate.internal.fixture.SeededRandom;
+import io.countersign.protocol.engine.IdentityPublicKey;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.PublicRecordEntry;
+import io.countersign.protocol.evidence.RecordKeys;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Dealer;
+import io.countersign.protocol.thresholdrsa.Dealing;
+import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.ImportedKey;
+import io.countersign.protocol.thresholdrsa.KeyId;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.spec.RSAPrivateCrtKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The first record and the secrets of a ring of a chosen size, made of the simulator's primes. */
+final class RingKeys {
+  static final String COORDINATOR = "coordinator";
+  static final String REQUESTER = "requester";
+  static final String KEY = "main";
+  static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
+
+  private static final int MAX_DEVICES = 7;
+  private static final int CARDS = 3;
+  private static final int QUORUM = 2;
+  private static final Map<Threshold, RingKeys> MADE = new ConcurrentHashMap<>();
+
+  private final Map<String, KeyPair> cards = new HashMap<>();
+  private final FixtureRing fixture;
+
+  static RingKeys of(int threshold, int devices) {
+    if (threshold < 2 || threshold > devices || devices > MAX_DEVICES) {
+      throw new IllegalArgumentException(
+          "need 2 <= threshold <= devices <= %d, got %d of %d"
+              .formatted(MAX_DEVICES, threshold, devices));
+    }
+    return MADE.computeIfAbsent(new Threshold(threshold, devices), RingKeys::new);
+  }
+
+  private RingKeys(Threshold threshold) {
+    List<String> keyNames = List.of(RingRecord.SWA, KEY);
+    PairedPrimes primes = new PairedPrimes(FixtureRing.get());
+    Instant now = Instant.now();
+    long end = now.plus(Duration.ofDays(365)).getEpochSecond();
+    List<RingRecord.PartyEntry> parties = new ArrayList<>();
+    List<RingRecord.AgentEntry> agents = new ArrayList<>();
+    List<KeyRecord.Device> holders = new ArrayList<>();
+    for (int i = 1; i <= threshold.n(); i++) {
+      DerivedKeys device = DerivedKeys.of("device-" + i, 0);
+      DerivedKeys node = DerivedKeys.of("agents-" + i, 0);
+      parties.add(device.entry(Role.DEVICE));
+      parties.add(node.entry(Role.AGENTS));
+      IdentityPublicKey identity = device.identity().publicKey();
+      holders.add(
+          new KeyRecord.Device(
+              i, device.name(), identity.serial(), Octets.of(identity.spki()).hex()));
+      for (int seat = 1; seat <= CARDS; seat++) {
+        String name = "approver-" + i + "-" + seat;
+        KeyPair card = pair(primes.cardKey());
+        cards.put(name, card);
+        String userKey = Octets.of(card.getPublic().getEncoded()).hex();
+        agents.add(
+            new RingRecord.AgentEntry(
+                name, device.name(), node.name(), userKey, end, false, keyNames));
+      }
+    }
+    parties.add(DerivedKeys.of(COORDINATOR, 0).entry(Role.COORDINATOR));
+    parties.add(DerivedKeys.of(REQUESTER, 0).entry(Role.REQUESTER));
+
+    Map<KeyId, Dealing> dealt = new HashMap<>();
+    var keys = keyNames.stream().map(name -> deal(name, threshold, holders, dealt)).toList();
+    var first =
+        new RingRecord(
+            RingRecord.VERSION,
+            "testkit",
+            0,
+            RingRecord.NO_PREVIOUS,
+            now.getEpochSecond(),
+            parties,
+            agents,
+            keys,
+            List.of());
+    String record =
+        signed(RingRecord.TYPE, new Configuration(first, AccessPolicy.NONE).firstPayload());
+    fixture = new FixtureRing(record, FixtureRing.pinned(record), dealt);
+  }
+
+  /** Shares the simulator's key of this name among other devices, and adds it to {@code dealt}. */
+  private static RingRecord.KeyEntry deal(
+      String name, Threshold threshold, List<KeyRecord.Device> holders, Map<KeyId, Dealing> dealt) {
+    Ring.KeySet model = FixtureRing.get().ring().key(name).orElseThrow();
+    Set<Family> families =
+        name.equals(KEY) ? EnumSet.of(Family.MULT, Family.ADD) : EnumSet.of(Family.ADD);
+    Dealing dealing =
+        new Dealer(FixtureEngine.INSTANCE, new SeededRandom(0))
+            .deal(ImportedKey.of(FixtureEngine.INSTANCE.privateKey(name)), threshold, families);
+    List<PublicRecord> sharings = families.stream().map(dealing::record).toList();
+    sharings.forEach(sharing -> dealt.put(sharing.keyId(), dealing));
+    var record =
+        new KeyRecord(
+            model.record().v(),
+            name,
+            1,
+            model.record().purpose(),
+            threshold.t(),
+            sharings.stream()
+                .collect(
+                    Collectors.toMap(one -> one.family().label(), one -> one.keyId().toString())),
+            model.record().algorithms(),
+            holders,
+            holders.stream().collect(Collectors.toMap(KeyRecord.Device::name, device -> QUORUM)),
+            model.record().digestOnly(),
+            model.record().imported());
+    return new RingRecord.KeyEntry(
+        signed(KeyRecord.TYPE, Json.write(record)),
+        sharings.stream().map(PublicRecordEntry::of).toList());
+  }
+
+  private static String signed(String type, byte[] payload) {
+    return PairedPrimes.signed(FixtureEngine.INSTANCE.privateKey(RingRecord.SWA), type, payload);
+  }
+
+  private static KeyPair pair(RSAPrivateCrtKeySpec key) {
+    try {
+      return new KeyPair(
+          RecordKeys.rsa(key.getModulus(), key.getPublicExponent()),
+          KeyFactory.getInstance("RSA").generatePrivate(key));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has RSA", e);
+    }
+  }
+
+  FixtureRing fixture() {
+    return fixture;
+  }
+
+  List<String> nodes() {
+    return Stream.of(Role.DEVICE, Role.AGENTS, Role.COORDINATOR)
+        .flatMap(role -> fixture.names(role).stream())
+        .toList();
+  }
+
+  List<String> approvers() {
+    return cards.keySet().stream().sorted().toList();
+  }
+
+  Card card(String approver) {
+    return Card.of(approver, Objects.requireNonNull(cards.get(approver)));
+  }
+
+  PublicKey publicKey() {
+    return fixture.ring().key(KEY).orElseThrow().publicKey();
+  }
+}

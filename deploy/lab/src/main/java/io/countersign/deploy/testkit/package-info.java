@@ -1,0 +1,8 @@
+/**
+ * A ring for users' own tests of node loss. {@link RingTestKit} is its only public class. See
+ * docs/develop/testkit.md.
+ */
+@NullMarked
+package io.countersign.deploy.testkit;
+
+import org.jspecify.annotations.NullMarked;
