@@ -197,9 +197,8 @@ public final class AcmeAdministration {
               && RequesterRights.hasKey(access.ring().policy(), access.requester(), name);
       if (usable) {
         try (CertificateAuthority ca = CertificateAuthority.open(ring.clientConfig(), name)) {
-          boolean unused =
-              new RingIssuing(access, ca, name)
-                  .revoke(certificates(group.getValue()), reason, SIGNING);
+          new RingIssuing(access, ca, name)
+              .revokeAll(certificates(group.getValue()), reason, SIGNING);
         } catch (AcmeException e) {
           throw new AdminException(
               Reason.REMOTE, e.detail() + ": see 'countersign status', then repeat this command");

@@ -58,19 +58,42 @@ import org.bouncycastle.util.io.pem.PemWriter;
 /**
  * The server's TLS certificate from its own issuing key. The server has no authority, so it proves
  * its name to the validators as any client does.
- *
- * @param file holds the private key and the chain, so that both are replaced at once
  */
-record OwnCertificate(
-    Path file, String host, Responder responder, Orders orders, Issuing ring, Clock clock) {
+final class OwnCertificate {
   /** The account that its orders name. None is stored under this id. */
   static final String ACCOUNT = "0".repeat(32);
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** Takes a URL's host, which has an IPv6 address in brackets and in any spelling. */
-  OwnCertificate {
-    host = IpAddresses.parse(host.replaceAll("^\\[|]$", "")).map(IpAddresses::text).orElse(host);
+  private record Ordered(Account account, Order order, ECKey key) {}
+
+  private final Path file;
+  private final String host;
+  private final Responder responder;
+  private final Orders orders;
+  private final Issuing ring;
+  private final Clock clock;
+
+  /** The order that the ring was too slow for, which the next attempt resumes. */
+  private volatile Optional<Ordered> unsigned = Optional.empty();
+
+  /**
+   * @param file holds the private key and the chain, so that both are replaced at once
+   * @param host as in a URL, which has an IPv6 address in brackets and in any spelling
+   */
+  OwnCertificate(
+      Path file, String host, Responder responder, Orders orders, Issuing ring, Clock clock) {
+    this.file = file;
+    this.host =
+        IpAddresses.parse(host.replaceAll("^\\[|]$", "")).map(IpAddresses::text).orElse(host);
+    this.responder = responder;
+    this.orders = orders;
+    this.ring = ring;
+    this.clock = clock;
+  }
+
+  Path file() {
+    return file;
   }
 
   /** Answers an http-01 challenge until the result is closed. */
@@ -146,7 +169,7 @@ record OwnCertificate(
             ring.terms().key().verificationKey(), CaPublisher.der(certificate).toByteArray());
   }
 
-  private void renew()
+  private Ordered order()
       throws IOException, InterruptedException, JOSEException, OperatorCreationException {
     ECKey accountKey = new ECKeyGenerator(Curve.P_256).generate();
     Account account =
@@ -166,15 +189,29 @@ record OwnCertificate(
       order = requireNoError(orders.validate(account, order, 0, AcmeOrder.HTTP));
     }
     ECKey key = new ECKeyGenerator(Curve.P_256).generate();
-    Octets certificate =
-        requireNoError(orders.finish(account, order, finalization(accountKey, order, key)))
-            .certificate();
+    return new Ordered(
+        account, orders.finish(account, order, finalization(accountKey, order, key)), key);
+  }
+
+  private Ordered resume(Ordered earlier) throws IOException, InterruptedException {
+    return new Ordered(
+        earlier.account(), orders.resume(earlier.account(), earlier.order()), earlier.key());
+  }
+
+  private void renew()
+      throws IOException, InterruptedException, JOSEException, OperatorCreationException {
+    Optional<Ordered> earlier =
+        unsigned.filter(one -> one.order().isOpen(one.account(), clock.instant()));
+    unsigned = Optional.empty();
+    Ordered ordered = earlier.isPresent() ? resume(earlier.get()) : order();
+    Octets certificate = requireNoError(ordered.order()).certificate();
     if (certificate.length() == 0) {
+      unsigned = Optional.of(ordered);
       throw AcmeException.unavailable("the ring has not signed: see 'countersign status'");
     }
     StringWriter text = new StringWriter();
     try (PemWriter pem = new PemWriter(text)) {
-      pem.writeObject(new PemObject("PRIVATE KEY", key.toPrivateKey().getEncoded()));
+      pem.writeObject(new PemObject("PRIVATE KEY", ordered.key().toPrivateKey().getEncoded()));
     }
     PrivateFiles.replace(
         file,

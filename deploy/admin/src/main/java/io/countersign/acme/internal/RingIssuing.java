@@ -1,5 +1,6 @@
 package io.countersign.acme.internal;
 
+import io.countersign.client.ClientException;
 import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
@@ -18,6 +19,7 @@ import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -26,11 +28,16 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** An ACME key of a ring, reached as a requester. Thread-safe. */
+/**
+ * An ACME key of a ring, reached as a requester. A request that outlasts an attempt stays open, and
+ * the next attempt waits for the same one. Thread-safe.
+ */
 final class RingIssuing implements Issuing {
   /** With the validators' time, it stays below the 30 seconds after which lego gives up. */
   private static final Duration WAIT = Duration.ofSeconds(15);
@@ -41,10 +48,23 @@ final class RingIssuing implements Issuing {
   private static final SigningOptions OPTIONS =
       SigningOptions.DEFAULT.withValidity(Duration.ofMinutes(10));
 
+  private static final int NOT_FOUND = 404;
+
+  private record OpenCertificate(String request, Deadline kept) {}
+
+  private record OpenCrl(String request, X509Certificate revoked) {}
+
+  /** By the hash of the TBSCertificate. */
+  private final Map<Octets, OpenCertificate> open = new ConcurrentHashMap<>();
+
+  /** Guarded by {@link #revoking}. */
+  private Optional<OpenCrl> openCrl = Optional.empty();
+
   private final RingAccess access;
   private final CertificateAuthority ca;
   private final String key;
   private final Optional<OtherIssuers> others;
+  private final Duration patience;
   private final Semaphore revoking = new Semaphore(1, true);
   private volatile Deadline pruning = Deadline.after(Duration.ZERO);
   private volatile List<X509Certificate> chain = List.of();
@@ -55,6 +75,19 @@ final class RingIssuing implements Issuing {
 
   RingIssuing(
       RingAccess access, CertificateAuthority ca, String key, Optional<OtherIssuers> others) {
+    this(access, ca, key, others, WAIT);
+  }
+
+  /**
+   * @param patience how long one attempt waits for the ring
+   */
+  RingIssuing(
+      RingAccess access,
+      CertificateAuthority ca,
+      String key,
+      Optional<OtherIssuers> others,
+      Duration patience) {
+    this.patience = patience;
     this.others = others;
     this.access = access;
     this.ca = ca;
@@ -92,12 +125,43 @@ final class RingIssuing implements Issuing {
             "x509",
             terms().algorithm(),
             toBeSigned.toByteArray());
-    Answer answer =
-        access.submitter().runUnwatched(access.request(key, item, OPTIONS), item.content(), WAIT);
+    Answer answer = attempt(toBeSigned.sha256(), item);
     if (!answer.isSigned() || !item.isSignedBy(set.verificationKey(), answer.signature())) {
       throw unsigned(answer.status());
     }
     return AcmeProfile.signed(toBeSigned, answer.signature());
+  }
+
+  private Answer attempt(Octets hash, ToBeSigned item) throws InterruptedException {
+    Deadline end = Deadline.after(patience);
+    open.values().removeIf(one -> one.kept().hasPassed());
+    OpenCertificate earlier = open.get(hash);
+    Optional<Answer> resumed = earlier == null ? Optional.empty() : resume(earlier.request(), end);
+    Answer answer;
+    if (resumed.isPresent()) {
+      answer = resumed.get();
+    } else {
+      SignedRequest request = access.request(key, item, OPTIONS);
+      open.put(hash, new OpenCertificate(request.id().hex(), Deadline.after(AcmeTerms.ORDER_LIFE)));
+      answer = access.submitter().runUnwatched(request, item.content(), end.remaining());
+    }
+    if (answer.status().hasEnded()) {
+      open.remove(hash);
+    }
+    return answer;
+  }
+
+  /** Waits for an earlier request. Returns empty if it has ended unsigned, or never arrived. */
+  private Optional<Answer> resume(String request, Deadline end) throws InterruptedException {
+    try {
+      return Optional.of(access.submitter().await(request, end.remaining()))
+          .filter(answer -> answer.isSigned() || !answer.status().hasEnded());
+    } catch (ClientException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   @Override
@@ -141,44 +205,70 @@ final class RingIssuing implements Issuing {
   @Override
   public boolean revoke(X509Certificate certificate, RevocationReason reason)
       throws IOException, InterruptedException {
-    return revoke(List.of(certificate), reason, WAIT);
-  }
-
-  /** Signs one CRL with all the certificates, and returns false if the newest has them already. */
-  boolean revoke(List<X509Certificate> certificates, RevocationReason reason, Duration wait)
-      throws IOException, InterruptedException {
-    if (!revoking.tryAcquire(WAIT.toSeconds(), TimeUnit.SECONDS)) {
+    if (!revoking.tryAcquire(patience.toSeconds(), TimeUnit.SECONDS)) {
       throw AcmeException.unavailable("other revocations are being signed: try again");
     }
     try {
-      // The publisher drops expired entries only from a CRL at half of its life, which a steady
-      // flow of revocations never lets one reach.
-      boolean prune = pruning.hasPassed();
-      if (prune) {
-        pruning = Deadline.after(PRUNING);
-      }
-      CaResult<RevocationList> result =
-          ca.revoke(
-                  certificates,
-                  List.of(),
-                  reason,
-                  CrlOptions.DEFAULT.withLifetime(terms().crlLifetime()).withDropExpired(prune))
-              .options(OPTIONS)
-              .run(wait);
+      Deadline end = Deadline.after(patience);
+      boolean collected = awaitOpenCrl(end).filter(certificate::equals).isPresent();
+      CaResult<RevocationList> result = signCrl(List.of(certificate), reason, end.remaining());
       if (result.value().isEmpty()) {
-        throw unsigned(result.status().orElseThrow());
+        RequestStatus status = result.status().orElseThrow();
+        openCrl = Optional.of(new OpenCrl(status.id(), certificate));
+        throw unsigned(status);
       }
-      return result.status().isPresent();
+      return collected || result.status().isPresent();
     } finally {
       revoking.release();
     }
   }
 
-  /** Cancels a request that still waits, so that attempts do not pile up. */
-  private AcmeException unsigned(RequestStatus status) throws InterruptedException {
-    if (!status.hasEnded()) {
-      Answer unused = access.submitter().cancel(status.id());
+  /** Returns what an earlier attempt's CRL has revoked, and throws while that CRL still waits. */
+  private Optional<X509Certificate> awaitOpenCrl(Deadline end) throws InterruptedException {
+    if (openCrl.isEmpty()) {
+      return Optional.empty();
     }
+    OpenCrl earlier = openCrl.get();
+    Optional<Answer> answer = resume(earlier.request(), end);
+    if (answer.isPresent() && !answer.get().isSigned()) {
+      throw unsigned(answer.get().status());
+    }
+    openCrl = Optional.empty();
+    return answer.map(signed -> earlier.revoked());
+  }
+
+  /** Signs one CRL with all the certificates, for a command. It leaves no request open. */
+  void revokeAll(List<X509Certificate> certificates, RevocationReason reason, Duration wait)
+      throws IOException, InterruptedException {
+    CaResult<RevocationList> result = signCrl(certificates, reason, wait);
+    if (result.value().isEmpty()) {
+      RequestStatus status = result.status().orElseThrow();
+      if (!status.hasEnded()) {
+        Answer unused = access.submitter().cancel(status.id());
+      }
+      throw unsigned(status);
+    }
+  }
+
+  private CaResult<RevocationList> signCrl(
+      List<X509Certificate> certificates, RevocationReason reason, Duration wait)
+      throws IOException, InterruptedException {
+    // The publisher drops expired entries only from a CRL at half of its life, which a steady
+    // flow of revocations never lets one reach.
+    boolean prune = pruning.hasPassed();
+    if (prune) {
+      pruning = Deadline.after(PRUNING);
+    }
+    return ca.revoke(
+            certificates,
+            List.of(),
+            reason,
+            CrlOptions.DEFAULT.withLifetime(terms().crlLifetime()).withDropExpired(prune))
+        .options(OPTIONS)
+        .run(wait);
+  }
+
+  private static AcmeException unsigned(RequestStatus status) {
     return AcmeException.unavailable(
         "the ring has not signed: " + (status.hasEnded() ? status.reason() : status.missing()));
   }

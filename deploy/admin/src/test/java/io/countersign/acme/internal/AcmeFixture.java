@@ -47,11 +47,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /** An ACME server with three real validators, whose sites and signatures are simulated. */
 final class AcmeFixture implements Issuing, AutoCloseable {
   static final String BASE = "https://acme.test";
-  private static final TestRing MADE = TestRing.of(2, 3);
+  static final TestRing MADE = TestRing.of(2, 3);
 
   final Map<String, String> webRoot = new HashMap<>();
   final Set<String> silent = new HashSet<>();
@@ -66,6 +67,9 @@ final class AcmeFixture implements Issuing, AutoCloseable {
 
   /** If true, the fake ring drops its replies. */
   boolean deaf;
+
+  /** If set, it signs the certificates. */
+  Issuing signing;
 
   final List<String> output = new ArrayList<>();
   final List<BigInteger> compromised = new ArrayList<>();
@@ -98,7 +102,8 @@ final class AcmeFixture implements Issuing, AutoCloseable {
                         policy.with(
                             TestLimits.limits(
                                 "+dns:test +ip:192.0.2.0/24 -ip:192.0.2.128 +ip:2001:db8::/32 -dns:secret.a.test +url:http://pki.test acme=server max-lifetime=9d max-crl-validity=1d max-ocsp-validity=1d"))));
-    TestLimits.Tbs own = new TestLimits.Tbs(Instant.now());
+    TestLimits.Tbs own = new TestLimits.Tbs(Instant.now()).authority(0);
+    own.key = SubjectPublicKeyInfo.getInstance(terms().key().publicKey().getEncoded());
     own.until = own.from.plus(Duration.ofDays(100));
     issuer = CertificateParser.parse(signed(Octets.of(own.encoded())).toByteArray());
     SiteValidator.Site site =
@@ -230,7 +235,7 @@ final class AcmeFixture implements Issuing, AutoCloseable {
   }
 
   @Override
-  public Octets sign(AcmeOrder order, Octets content) throws IOException {
+  public Octets sign(AcmeOrder order, Octets content) throws IOException, InterruptedException {
     assertThat(validators.values())
         .filteredOn(one -> one.hasCleared(terms().limits(), content))
         .hasSizeGreaterThan(1);
@@ -238,13 +243,15 @@ final class AcmeFixture implements Issuing, AutoCloseable {
     if (deaf) {
       throw AcmeException.unavailable("no answer");
     }
-    return signed(content);
+    return signing == null ? signed(content) : signing.sign(order, content);
   }
 
   private Octets signed(Octets content) throws IOException {
-    return AcmeProfile.signed(
-        content,
-        signer.sign(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, content.toByteArray()).octets());
+    return AcmeProfile.signed(content, signature(content));
+  }
+
+  Octets signature(Octets content) {
+    return signer.sign(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, content.toByteArray()).octets();
   }
 
   @Override
