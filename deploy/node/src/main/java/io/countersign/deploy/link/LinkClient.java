@@ -73,6 +73,8 @@ public final class LinkClient implements DeviceLink {
                 Optional.of(LinkStreams.IDLE_TIMEOUT),
                 session -> tls.verify(session).map(wrong -> (Throwable) wrong),
                 TLSClosing.eagerClose())
+            // The timeout above counts both directions, so our own keep-alives hold it off.
+            .idleTimeout(LinkStreams.IDLE_TIMEOUT)
             .joinMat(
                 LinkStreams.frames(
                     content -> received(own, content, listener),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
 import io.countersign.deploy.cluster.OpenSockets;
 import io.countersign.deploy.cluster.internal.ConnectionLimits;
@@ -13,6 +14,7 @@ import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.device.DeviceLink;
+import io.countersign.protocol.testing.Firewall;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.SealedEnvelope;
@@ -21,6 +23,7 @@ import io.countersign.protocol.wire.WireException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
@@ -40,10 +43,13 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests both ends of a device's link, over TLS on loopback. */
+@Timeout(60)
 class LinkTest {
   private static final TestRing RING = TestRing.split(2, 3);
   private static final String DEVICE = "device-1";
@@ -89,6 +95,7 @@ class LinkTest {
   }
 
   private @Nullable LinkServer bound;
+  private Tcp.@Nullable ServerBinding binding;
 
   private RingTls tlsOf(String party) {
     char[] passphrase = "of a test".toCharArray();
@@ -107,13 +114,24 @@ class LinkTest {
 
   @BeforeEach
   void listen() {
-    LinkServer server = new LinkServer(tlsOf(DEVICE), address);
+    listenAt(address);
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return free.getLocalPort();
+    }
+  }
+
+  private void listenAt(Endpoint at) {
+    LinkServer server = new LinkServer(tlsOf(DEVICE), at);
     bound = server;
-    server
-        .bind(kit.system(), device.getRef())
-        .toCompletableFuture()
-        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .join();
+    binding =
+        server
+            .bind(kit.system(), device.getRef())
+            .toCompletableFuture()
+            .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+            .join();
   }
 
   private LinkServer server() {
@@ -134,6 +152,27 @@ class LinkTest {
       server().send(TestRing.COORDINATOR, TWO, ABOUT);
       assertThat(heard.reply.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
           .isEqualTo(new Said(TestRing.COORDINATOR, TWO, ABOUT));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aConnectionThatAFirewallForgotIsReplaced() throws Exception {
+    // The client accepts the device only at its recorded address, so the firewall takes that.
+    Objects.requireNonNull(binding).unbind().toCompletableFuture().join();
+    int hidden = freePort();
+    listenAt(new Endpoint(address.host(), hidden));
+    try (Firewall firewall = new Firewall(address.port(), address.host(), hidden);
+        LinkClient client = client(TestRing.server(1))) {
+      heard.await(true);
+
+      firewall.forget();
+
+      heard.await(true);
+      assertThat(client.send(ONE).toCompletableFuture().get()).isTrue();
+      device.expectMessage(TIMEOUT, ONE);
+      server().send(TestRing.COORDINATOR, TWO, ABOUT);
+      assertThat(heard.reply.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)).isNotNull();
     }
   }
 
