@@ -1,6 +1,7 @@
 package io.countersign.coordinator.shared;
 
 import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.internal.io.TimedSockets;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
@@ -108,6 +109,8 @@ public record Database(String url, String user, String password, String life) {
         "" + CONNECT.toSeconds(),
         "socketTimeout",
         "" + Math.max(1, answer.toSeconds()),
+        "socketFactory",
+        TimedSockets.class.getName(),
         // Picks the writable host. A replica lags, and the lease would look free there.
         "targetServerType",
         "primary",

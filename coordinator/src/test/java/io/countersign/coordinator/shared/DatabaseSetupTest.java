@@ -14,9 +14,13 @@ import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.coordinator.CoordinatorLimits;
+import io.countersign.protocol.testing.Firewall;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientException;
@@ -27,7 +31,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests privileges, TLS, poolers and other database setups against a real PostgreSQL. */
@@ -46,6 +52,60 @@ class DatabaseSetupTest {
   static void stop() {
     if (postgres != null) {
       postgres.close();
+    }
+  }
+
+  private static Firewall firewallOf(Database database) throws IOException {
+    URI server = URI.create(database.url().substring("jdbc:".length()));
+    return new Firewall(server.getHost(), server.getPort());
+  }
+
+  private static Database behind(Firewall firewall, Database database) {
+    String url = database.url().replaceFirst("//[^/]+", "//" + firewall.address());
+    return new Database(url, database.user(), database.password(), database.life());
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aLargeWriteOnAForgottenConnectionFails() throws Exception {
+    Database database = postgres.database();
+    try (Firewall firewall = firewallOf(database);
+        Connection session = behind(firewall, database).connect(TIMEOUT);
+        PreparedStatement statement = session.prepareStatement("SELECT length(?)")) {
+      session.setNetworkTimeout(Runnable::run, 100);
+      statement.setBytes(1, new byte[16 << 20]);
+
+      firewall.forget();
+
+      assertThatThrownBy(statement::execute).isInstanceOf(SQLException.class);
+      assertThat(session.isClosed()).isTrue();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void theLeaseAndTheJournalReplaceForgottenConnections() throws Exception {
+    Database direct = postgres.database();
+    direct.prepare("ring", GENESIS);
+    try (Firewall firewall = firewallOf(direct);
+        Lease lease = new Lease(behind(firewall, direct), "c-1", "here:1")) {
+      ActorTestKit kit = kit(behind(firewall, direct));
+      try {
+        assertThat(lease.take()).isTrue();
+        TestProbe<String> told = kit.createTestProbe();
+        ActorRef<String> writer = kit.spawn(new Writer("one", told.getRef()));
+        writer.tell("before");
+        assertThat(told.receiveSeveralMessages(3, TIMEOUT)).endsWith("stored");
+
+        firewall.forget();
+
+        assertThatThrownBy(lease::renew).isInstanceOf(SQLException.class);
+        assertThat(lease.renew()).isTrue();
+        writer.tell("after");
+        assertThat(told.receiveSeveralMessages(2, TIMEOUT)).endsWith("stored");
+      } finally {
+        kit.shutdownTestKit();
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package io.countersign.service.internal.audit;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.TimedSockets;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.service.internal.audit.Segments.Position;
 import java.io.IOException;
@@ -120,7 +121,7 @@ final class Forwarder {
   }
 
   private Position round(long head) throws IOException, GeneralSecurityException {
-    connection = new Socket();
+    connection = new TimedSockets().createSocket();
     try (Socket plain = connection;
         Socket socket = collector.connect(plain)) {
       Round round = collector.relp() ? new RelpRound(socket) : new SyslogRound(socket, watch);

@@ -1,5 +1,6 @@
 package io.countersign.service.internal.storage;
 
+import io.countersign.protocol.internal.io.TimedSockets;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.sql.Connection;
@@ -65,6 +66,7 @@ final class PostgresStorage implements Storage {
             "ApplicationName", "countersign-service",
             "connectTimeout", "3",
             "socketTimeout", "10",
+            "socketFactory", TimedSockets.class.getName(),
             "targetServerType", "primary",
             "logServerErrorDetail", "false"));
   }

@@ -40,6 +40,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,10 +55,14 @@ class AuditTest {
   /** The log starts a new file every few entries. */
   @BeforeEach
   void create() throws IOException {
+    createLog(1000);
+  }
+
+  private void createLog(int fileBytes) throws IOException {
     FileLogStore.createFolder(logFolder());
     try (P256KeyPair pair = P256Keys.generate()) {
       var owner = LogOwners.of("one", IdentitySigner.fromPem(pair.pkcs8Pem()));
-      log = NodeLog.create(FileLogStore.open(logFolder()), owner, CLOCK, 1000);
+      log = NodeLog.create(FileLogStore.open(logFolder()), owner, CLOCK, fileBytes);
     }
   }
 
@@ -193,6 +198,26 @@ class AuditTest {
           forwarder(collector(server.getLocalPort(), relp), new SyslogRound.Watch(30_000, 30_000));
       forwarder.forward(log.head().n());
       return forwarder.trail(log.head().n());
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aRoundEndsWhenTheCollectorStopsReading() throws Exception {
+    LogEntry large = LogEntry.of("call", Map.of("caller", "x".repeat(8000)));
+    log.close();
+    folder = Files.createDirectory(folder.resolve("large"));
+    createLog(64 << 20);
+    for (int i = 0; i < 4; i++) {
+      log.commit(Collections.nCopies(400, large));
+    }
+    try (ServerSocket frozen = new ServerSocket(0, 1, LOOPBACK)) {
+      Forwarder forwarder = forwarder(plain(frozen));
+
+      forwarder.forward(log.head().n());
+
+      assertThat(forwarder.trail(0).problem()).contains("Write timed out");
     }
   }
 
