@@ -28,6 +28,8 @@ public final class Main {
     // stored and printed, in libraries too.
     Locale.setDefault(Locale.ROOT);
     useCommonPool();
+    // Java 17 keeps idle connections for 20 minutes, long after a firewall may have forgotten them.
+    System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "15");
     // Picocli would search every jar for Groovy.
     System.setProperty("picocli.disable.closures", "true");
     Thread preload = Preload.startFor(List.of(arguments));

@@ -7,17 +7,24 @@ import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP/1.1 client that uses the {@link Proxies} and follows no redirect. Callers add {@link
  * Proxies#hint} to the failures that they report. Thread-safe.
+ *
+ * <p>After a call that got no answer in time, it uses new connections. A firewall may have
+ * forgotten all the idle ones, and each would cost another call.
  */
 public final class WebClient {
   static final String PROXY_LOGIN = "Proxy-Authorization";
@@ -28,7 +35,20 @@ public final class WebClient {
 
   private final Proxies proxies;
   private final Duration connect;
-  private final HttpClient http;
+  private final HttpClient.Builder builder;
+  private volatile Pool pool;
+
+  /** Java's client cannot be told to drop its connections, but closes them once it is unused. */
+  private static final class Pool {
+    final HttpClient http;
+
+    /** Until then it has no idle connection, so a long outage replaces it only once. */
+    volatile boolean answered;
+
+    Pool(HttpClient http) {
+      this.http = http;
+    }
+  }
 
   /** Creates a client that trusts the JVM's trust store. */
   public WebClient(Duration connect) {
@@ -47,8 +67,21 @@ public final class WebClient {
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connect);
     this.proxies = proxies;
     this.connect = connect;
-    this.http =
-        settings.apply(proxies.isEmpty() ? builder : builder.proxy(proxies.selector())).build();
+    this.builder = settings.apply(proxies.isEmpty() ? builder : builder.proxy(proxies.selector()));
+    this.pool = new Pool(this.builder.build());
+  }
+
+  private synchronized void renewIfSilent(Pool used, @Nullable Throwable failure) {
+    if (pool == used && used.answered && isSilence(failure)) {
+      pool = new Pool(builder.build());
+    }
+  }
+
+  private static boolean isSilence(@Nullable Throwable failure) {
+    return failure instanceof HttpTimeoutException
+        || failure instanceof TimeoutException
+        || failure instanceof CancellationException
+        || (failure != null && isSilence(failure.getCause()));
   }
 
   /** Returns the whole answer. One that is longer, or outlasts the request's timeout, fails. */
@@ -90,8 +123,14 @@ public final class WebClient {
 
   public <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body)
       throws IOException, InterruptedException {
+    Pool used = pool;
     try {
-      return admitted(http.send(withLogin(request), body));
+      HttpResponse<T> response = used.http.send(withLogin(request), body);
+      used.answered = true;
+      return admitted(response);
+    } catch (IOException e) {
+      renewIfSilent(used, e);
+      throw e;
     } catch (IllegalArgumentException e) {
       throw new IOException("the head of the answer cannot be read", e);
     }
@@ -100,16 +139,22 @@ public final class WebClient {
   /** Starts a call, which ends if the result is cancelled. */
   public <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpRequest request, HttpResponse.BodyHandler<T> body) {
+    Pool used = pool;
     try {
-      return http.sendAsync(withLogin(request), body)
-          .thenApply(
-              response -> {
-                try {
-                  return admitted(response);
-                } catch (ProxyException e) {
-                  throw new CompletionException(e);
-                }
-              });
+      CompletableFuture<HttpResponse<T>> call =
+          used.http
+              .sendAsync(withLogin(request), body)
+              .thenApply(
+                  response -> {
+                    used.answered = true;
+                    try {
+                      return admitted(response);
+                    } catch (ProxyException e) {
+                      throw new CompletionException(e);
+                    }
+                  });
+      var unused = call.whenComplete((response, failure) -> renewIfSilent(used, failure));
+      return call;
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
