@@ -498,6 +498,21 @@ class SigningDeviceTest {
   }
 
   @Test
+  void messagesThatAnOutageHeldBackLockNobodyOut() throws Exception {
+    LockOutPolicy policy =
+        new LockOutPolicy(1, Duration.ofHours(1), Duration.ofHours(1), Duration.ofHours(2));
+    devices.put(1, spawn(setup(1, openLog(1), DeviceLimits.DEFAULT.with(policy))));
+    Wires earlier = new Wires(Bench.COORDINATOR, Clock.offset(clock, Duration.ofMinutes(-20)));
+
+    device(1).tell(earlier.seal("device-1", new Probe(1)));
+    tell(1, new Probe(2));
+
+    DeviceState state = coordinator.receive(DeviceState.class);
+    assertThat(state.id()).isEqualTo(2);
+    assertThat(state.lockedOut()).isEmpty();
+  }
+
+  @Test
   void answersBusyWhenTooManyOctetsAreInWork() throws Exception {
     GatedLogStore store = new GatedLogStore();
     DeviceLog log = store.newLog(1, clock);
