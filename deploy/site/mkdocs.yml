@@ -100,6 +100,7 @@ nav:
           - reference/ci-jobs.md
           - reference/api.md
           - reference/codes.md
+          - reference/timeouts.md
           - reference/formats.md
           - reference/audit-log.md
           - cryptography.md
