@@ -209,7 +209,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         new DelegationStore.Parts(
             node.ring, node.parts.clock(), node.log, node.parts.delegations(), notices);
     delegations = getContext().spawn(DelegationStore.create(storeParts), "delegations");
-    delegationUses = getContext().spawn(new DelegationUses(storeParts), "delegation-uses");
+    delegationUses = getContext().spawn(DelegationUses.create(storeParts), "delegation-uses");
     requests.recover(directory);
     reportRecovery();
   }

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.Behavior;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -43,6 +44,20 @@ class StructureTest {
     assertThat(CLASSES.stream().filter(c -> Behavior.class.isAssignableFrom(c.reflect())))
         .isNotEmpty()
         .allMatch(actor -> ACTOR_PACKAGES.contains(actor.getPackageName()));
+  }
+
+  @Test
+  void everyEventSourcedActorHasABacklogAndNeverStashes() {
+    assertThat(
+            CLASSES.stream().filter(c -> EventSourcedBehavior.class.isAssignableFrom(c.reflect())))
+        .isNotEmpty()
+        .allSatisfy(
+            actor ->
+                assertThat(actor.getMethodCallsFromSelf())
+                    .as(actor.getName())
+                    .map(call -> call.getTargetOwner().getSimpleName() + "." + call.getName())
+                    .contains("Backlog.around", "Backlog.handler", "Backlog.recovered")
+                    .doesNotContain("EffectFactories.stash"));
   }
 
   /** Puts each top-level class of the actor packages, with its nested types, in a slice. */

@@ -133,10 +133,16 @@ public final class TestCoordinator implements AutoCloseable {
             .withFallback(
                 ConfigFactory.parseMap(
                     Map.of(
-                        "akka.loglevel", "WARNING",
-                        "akka.stdout-loglevel", "OFF",
-                        "akka.coordinated-shutdown.run-by-jvm-shutdown-hook", "off",
-                        "akka.jvm-shutdown-hooks", "off")))
+                        "akka.loglevel",
+                        "WARNING",
+                        "akka.stdout-loglevel",
+                        "OFF",
+                        "akka.jvm-exit-on-fatal-error",
+                        "off",
+                        "akka.coordinated-shutdown.run-by-jvm-shutdown-hook",
+                        "off",
+                        "akka.jvm-shutdown-hooks",
+                        "off")))
             .withFallback(ConfigFactory.load());
     ActorSystem<CoordinatorCommand> system =
         ActorSystem.create(

@@ -13,6 +13,7 @@ import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
 import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.internal.support.Backlog;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -40,7 +41,7 @@ public final class DelegationStore
   public record Change(CoordinatorCommand.ChangeDelegation asked) implements Message {}
 
   private record Logged(Change change, DelegationEvent event, @Nullable Throwable failure)
-      implements Message {}
+      implements Message, Backlog.Awaited {}
 
   /**
    * Tells the parent that the book has changed.
@@ -56,6 +57,8 @@ public final class DelegationStore
   private final Parts parts;
   private final ActorContext<Message> context;
   private boolean logging;
+  private final Backlog<Message> backlog =
+      new Backlog<>(Message.class, DelegationStore::quota, () -> logging);
 
   private DelegationStore(Parts parts, ActorContext<Message> context) {
     super(
@@ -66,7 +69,17 @@ public final class DelegationStore
   }
 
   public static Behavior<Message> create(Parts parts) {
-    return Behaviors.setup(context -> new DelegationStore(parts, context));
+    return Behaviors.setup(
+        context -> {
+          var store = new DelegationStore(parts, context);
+          return store.backlog.around(store);
+        });
+  }
+
+  private static Optional<Backlog.Quota> quota(Message message) {
+    return message instanceof Change change
+        ? Backlog.Quota.ofCaller(change.asked().agent(), change.asked().replyTo())
+        : Optional.empty();
   }
 
   @Override
@@ -82,23 +95,26 @@ public final class DelegationStore
   @Override
   public SignalHandler<DelegationBook> signalHandler() {
     return newSignalHandlerBuilder()
-        .onSignal(RecoveryCompleted.class, (book, signal) -> publish(book))
+        .onSignal(
+            RecoveryCompleted.class,
+            (book, signal) -> {
+              backlog.recovered();
+              publish(book);
+            })
         .build();
   }
 
   @Override
   public CommandHandler<Message, DelegationEvent, DelegationBook> commandHandler() {
-    return newCommandHandlerBuilder()
-        .forAnyState()
-        .onCommand(Change.class, this::onChange)
-        .onCommand(Logged.class, this::onLogged)
-        .build();
+    return backlog.handler(
+        newCommandHandlerBuilder()
+            .forAnyState()
+            .onCommand(Change.class, this::onChange)
+            .onCommand(Logged.class, this::onLogged)
+            .build());
   }
 
   private Effect<DelegationEvent, DelegationBook> onChange(DelegationBook book, Change change) {
-    if (logging) {
-      return Effect().stash();
-    }
     CoordinatorCommand.ChangeDelegation asked = change.asked();
     Ring ring = parts.ring().snapshot();
     Instant now = parts.clock().instant();
@@ -129,7 +145,7 @@ public final class DelegationStore
     if (logged.failure() != null) {
       client.tell(Replies.LOG_UNWRITABLE);
       parts.parent().tell(new Notice(Optional.of(logged.failure())));
-      return Effect().none().thenUnstashAll();
+      return Effect().none();
     }
     return Effect()
         .persist(logged.event())
@@ -137,8 +153,7 @@ public final class DelegationStore
             (DelegationBook after) -> {
               publish(after);
               client.tell(new CoordinatorCommand.Delegated(after));
-            })
-        .thenUnstashAll();
+            });
   }
 
   private void publish(DelegationBook book) {

@@ -1,6 +1,8 @@
 package io.countersign.coordinator.internal.delegation;
 
+import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.javadsl.CommandHandler;
@@ -8,6 +10,7 @@ import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
+import io.countersign.coordinator.internal.support.Backlog;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import java.time.Duration;
@@ -45,12 +48,22 @@ public final class DelegationUses
   }
 
   private final DelegationStore.Parts parts;
+  private final Backlog<Used> backlog =
+      new Backlog<>(Used.class, used -> Optional.empty(), () -> false);
 
-  public DelegationUses(DelegationStore.Parts parts) {
+  private DelegationUses(DelegationStore.Parts parts) {
     super(
         PersistenceId.ofUniqueId("delegation-uses"),
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2));
     this.parts = parts;
+  }
+
+  public static Behavior<Used> create(DelegationStore.Parts parts) {
+    return Behaviors.setup(
+        context -> {
+          var uses = new DelegationUses(parts);
+          return uses.backlog.around(uses);
+        });
   }
 
   @Override
@@ -70,13 +83,18 @@ public final class DelegationUses
 
   @Override
   public CommandHandler<Used, Used, Set<Used>> commandHandler() {
-    return this::onUsed;
+    return backlog.handler(this::onUsed);
   }
 
   @Override
   public SignalHandler<Set<Used>> signalHandler() {
     return newSignalHandlerBuilder()
-        .onSignal(RecoveryCompleted.class, (uses, signal) -> publish(uses))
+        .onSignal(
+            RecoveryCompleted.class,
+            (uses, signal) -> {
+              backlog.recovered();
+              publish(uses);
+            })
         .build();
   }
 

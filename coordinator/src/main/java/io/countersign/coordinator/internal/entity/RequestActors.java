@@ -132,7 +132,8 @@ public final class RequestActors<M> {
   public Behavior<M> onShow(CoordinatorCommand.Show message) {
     Predicate<ResolvedRequest> own =
         resolved -> resolved.request().requester().equals(message.requester());
-    var show = new RequestCommand.Show(own, message.waitFor(), message.replyTo());
+    var show =
+        new RequestCommand.Show(message.requester(), own, message.waitFor(), message.replyTo());
     return toRequest(message.id(), show, message.replyTo());
   }
 
@@ -142,7 +143,8 @@ public final class RequestActors<M> {
             parts
                 .sightOf(message.agent())
                 .test(resolved.key().name(), resolved.request().requester());
-    var show = new RequestCommand.Show(visible, message.waitFor(), message.replyTo());
+    var show =
+        new RequestCommand.Show(message.agent(), visible, message.waitFor(), message.replyTo());
     return toRequest(message.id(), show, message.replyTo());
   }
 

@@ -5,6 +5,8 @@ import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.internal.combine.CombineOutcome;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.request.RequestInput;
+import io.countersign.coordinator.internal.support.Backlog.Awaited;
+import io.countersign.coordinator.internal.support.Backlog.Quota;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.wire.WireMessage;
@@ -15,30 +17,78 @@ import java.util.function.Predicate;
 
 /** The messages that a {@link RequestEntity} receives. */
 sealed interface RequestCommand {
+  /** Returns how many may wait. The coordinator's own messages have no limit. */
+  default Optional<Quota> quota() {
+    return Optional.empty();
+  }
+
   record Submit(RequestInput.Submitted submitted, ActorRef<CoordinatorCommand.Reply> replyTo)
-      implements RequestCommand {}
+      implements RequestCommand {
+    @Override
+    public Optional<Quota> quota() {
+      return Quota.ofCaller(submitted.request().request().requester(), replyTo);
+    }
+  }
 
   /**
    * Asks for the request's state. Replies NotFound unless {@code may} allows the caller to see it.
    */
   record Show(
-      Predicate<ResolvedRequest> may, Duration waitFor, ActorRef<CoordinatorCommand.Reply> replyTo)
-      implements RequestCommand {}
+      String caller,
+      Predicate<ResolvedRequest> may,
+      Duration waitFor,
+      ActorRef<CoordinatorCommand.Reply> replyTo)
+      implements RequestCommand {
+    @Override
+    public Optional<Quota> quota() {
+      return Quota.ofCaller(caller, replyTo);
+    }
+  }
 
-  record ShowChains(CoordinatorCommand.ShowChains asked) implements RequestCommand {}
+  record ShowChains(CoordinatorCommand.ShowChains asked) implements RequestCommand {
+    @Override
+    public Optional<Quota> quota() {
+      return Quota.ofCaller(asked.agent(), asked.replyTo());
+    }
+  }
 
-  record ShowTimeline(ActorRef<CoordinatorCommand.Reply> replyTo) implements RequestCommand {}
+  record ShowTimeline(ActorRef<CoordinatorCommand.Reply> replyTo) implements RequestCommand {
+    @Override
+    public Optional<Quota> quota() {
+      return Quota.ofCaller("consoles", replyTo);
+    }
+  }
 
-  record Decide(CoordinatorCommand.Decide decision) implements RequestCommand {}
+  record Decide(CoordinatorCommand.Decide decision) implements RequestCommand {
+    @Override
+    public Optional<Quota> quota() {
+      return Quota.ofCaller(decision.agent(), decision.replyTo());
+    }
+  }
 
   /** The requester cancels the request. */
-  record Cancel(CoordinatorCommand.Cancel asked) implements RequestCommand {}
+  record Cancel(CoordinatorCommand.Cancel asked) implements RequestCommand {
+    @Override
+    public Optional<Quota> quota() {
+      return Quota.ofCaller(asked.requester(), asked.replyTo());
+    }
+  }
 
   /** The requester ends this batch or grant, with a verified statement. */
-  record End(CoordinatorCommand.EndMandate asked) implements RequestCommand {}
+  record End(CoordinatorCommand.EndMandate asked) implements RequestCommand {
+    @Override
+    public Optional<Quota> quota() {
+      return Quota.ofCaller(asked.requester(), asked.replyTo());
+    }
+  }
 
   /** Asks this batch or grant to let a use in. */
-  record AdmitUse(CoordinatorCommand.SubmitUse asked) implements RequestCommand {}
+  record AdmitUse(CoordinatorCommand.SubmitUse asked) implements RequestCommand {
+    @Override
+    public Optional<Quota> quota() {
+      return Quota.ofCaller(asked.request().request().requester(), asked.replyTo());
+    }
+  }
 
   /** Asks this batch or grant to report its state, for a use that waits for it. */
   record Announce() implements RequestCommand {}
@@ -52,7 +102,12 @@ sealed interface RequestCommand {
   /** An input that needs no reply. */
   record Input(RequestInput input) implements RequestCommand {}
 
-  record Arrived(String from, WireMessage message) implements RequestCommand {}
+  record Arrived(String from, WireMessage message) implements RequestCommand {
+    @Override
+    public Optional<Quota> quota() {
+      return Quota.ofNode(from);
+    }
+  }
 
   /** Time passed or health changed. */
   record Wake() implements RequestCommand {}
@@ -64,7 +119,7 @@ sealed interface RequestCommand {
   record Begin() implements RequestCommand {}
 
   /** The delegations, on which this request's approvals depend, were read from the journal. */
-  record DelegationsRead() implements RequestCommand {}
+  record DelegationsRead() implements RequestCommand, Awaited {}
 
   /** The CA database has granted or refused a reservation of the {@link CaGate}. */
   record CaChecked(Object reservation, Optional<EvidenceException> refusal)
@@ -74,8 +129,8 @@ sealed interface RequestCommand {
   record Computed(int attempt, CombineOutcome outcome) implements RequestCommand {}
 
   /** The audit entries of the step with this number are synced. */
-  record Recorded(long number, List<LogRecord> records) implements RequestCommand {}
+  record Recorded(long number, List<LogRecord> records) implements RequestCommand, Awaited {}
 
   /** The audit entries of a step could not be written. */
-  record LogLost(Throwable cause) implements RequestCommand {}
+  record LogLost(Throwable cause) implements RequestCommand, Awaited {}
 }

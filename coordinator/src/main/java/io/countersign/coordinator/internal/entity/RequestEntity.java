@@ -26,6 +26,7 @@ import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.request.RequestEffect;
 import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.request.Slots;
+import io.countersign.coordinator.internal.support.Backlog;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.log.LogEntry;
@@ -66,6 +67,11 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private @Nullable Unrecorded unrecorded;
   private long recordings;
   private boolean awaitsDelegations;
+  private final Backlog<RequestCommand> backlog =
+      new Backlog<>(
+          RequestCommand.class,
+          RequestCommand::quota,
+          () -> awaitsDelegations || unrecorded != null);
 
   /** Acceptance time on the monotonic clock; set when this actor first persists an event. */
   private @Nullable Instant acceptedAt;
@@ -90,12 +96,14 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   static Behavior<RequestCommand> create(Octets id, RequestServices parts) {
-    return Behaviors.withMdc(
-        RequestCommand.class,
-        Map.of("request", id.hex()),
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(timers -> new RequestEntity(id, parts, context, timers))));
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> {
+                  var entity = new RequestEntity(id, parts, context, timers);
+                  return entity.backlog.around(
+                      Behaviors.withMdc(RequestCommand.class, Map.of("request", id.hex()), entity));
+                }));
   }
 
   @Override
@@ -121,15 +129,6 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   public CommandHandler<RequestCommand, RequestEvent, RequestState> commandHandler() {
     var handlers = newCommandHandlerBuilder();
     handlers
-        .forState(stored -> awaitsDelegations)
-        .onCommand(RequestCommand.DelegationsRead.class, this::onDelegationsRead)
-        .onAnyCommand(message -> Effect().stash());
-    handlers
-        .forState(stored -> unrecorded != null)
-        .onCommand(RequestCommand.Recorded.class, this::onRecorded)
-        .onCommand(RequestCommand.LogLost.class, this::onLogLost)
-        .onAnyCommand(message -> Effect().stash());
-    handlers
         .forAnyState()
         .onCommand(RequestCommand.Recorded.class, this::onRecorded)
         .onCommand(RequestCommand.LogLost.class, this::onLogLost)
@@ -154,9 +153,9 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
             (s, m) -> take(s, new RequestInput.Computed(m.attempt(), m.outcome())))
         .onCommand(RequestCommand.Begin.class, (s, m) -> take(s, new RequestInput.Resumed()))
         .onCommand(RequestCommand.Wake.class, (s, m) -> take(s, new RequestInput.Tick()))
-        .onCommand(RequestCommand.DelegationsRead.class, message -> Effect().none())
+        .onCommand(RequestCommand.DelegationsRead.class, this::onDelegationsRead)
         .onCommand(RequestCommand.Retire.class, this::onRetire);
-    return handlers.build();
+    return backlog.handler(handlers.build());
   }
 
   private void onStop() {
@@ -165,6 +164,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   private void onRecovered(RequestState stored) {
+    backlog.recovered();
     authority.release();
     steps.forget();
     unrecorded = null;
@@ -180,9 +180,11 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
 
   private Effect<RequestEvent, RequestState> onDelegationsRead(
       RequestState stored, RequestCommand.DelegationsRead message) {
-    awaitsDelegations = false;
-    resume(stored);
-    return Effect().none().thenUnstashAll();
+    if (awaitsDelegations) {
+      awaitsDelegations = false;
+      resume(stored);
+    }
+    return Effect().none();
   }
 
   private void resume(RequestState stored) {
@@ -411,7 +413,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
 
   /**
    * Runs one step: syncs its audit entries, then its events, and only then carries out its effects.
-   * Other messages are stashed while the audit write is pending.
+   * Other messages wait in the backlog while the audit write is pending.
    */
   private Effect<RequestEvent, RequestState> take(
       RequestState stored, RequestInput input, Consumer<RequestState> then) {
@@ -466,8 +468,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
               effects.run(authority.pass(after, step.effects()));
               after(after, step);
               then.accept(after);
-            })
-        .thenUnstashAll();
+            });
   }
 
   private void count(List<RequestEvent> events, RequestState after) {

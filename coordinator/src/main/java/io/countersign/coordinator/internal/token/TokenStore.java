@@ -15,6 +15,7 @@ import akka.persistence.typed.javadsl.SignalHandler;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.TokenQuestion;
 import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.support.Backlog;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.log.GroupCommitter;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
 
 /**
  * The event-sourced actor that stores access tokens in the same journal as the requests, so that
- * every coordinator knows them. Each change is written to the audit log first (I7).
+ * every coordinator knows them. Each change is written to the audit log first (I7), one at a time.
  */
 public final class TokenStore
     extends EventSourcedBehavior<TokenStore.Message, TokenEvent, AccessTokens> {
@@ -53,9 +54,9 @@ public final class TokenStore
   /** Tells the parent that the audit log could not be written. */
   public record LogFailed(Throwable cause) {}
 
-  private record Recorded(Change change) implements Message {}
+  private record Recorded(Change change, TokenEvent event) implements Message, Backlog.Awaited {}
 
-  private record LogLost(Change change, Throwable cause) implements Message {}
+  private record LogLost(Change change, Throwable cause) implements Message, Backlog.Awaited {}
 
   /**
    * The store's dependencies; {@code seen} receives the tokens after recovery and after every
@@ -66,6 +67,9 @@ public final class TokenStore
 
   private final Parts parts;
   private final ActorContext<Message> context;
+  private boolean logging;
+  private final Backlog<Message> backlog =
+      new Backlog<>(Message.class, TokenStore::quota, () -> logging);
 
   private TokenStore(Parts parts, ActorContext<Message> context) {
     super(
@@ -76,7 +80,23 @@ public final class TokenStore
   }
 
   public static Behavior<Message> create(Parts parts) {
-    return Behaviors.setup(context -> new TokenStore(parts, context));
+    return Behaviors.setup(
+        context -> {
+          var store = new TokenStore(parts, context);
+          return store.backlog.around(store);
+        });
+  }
+
+  private static Optional<Backlog.Quota> quota(Message message) {
+    return message instanceof Change change
+        ? Backlog.Quota.ofCaller(requester(change.asked().question()), change.asked().replyTo())
+        : Optional.empty();
+  }
+
+  private static String requester(TokenQuestion change) {
+    return change instanceof TokenQuestion.Make make
+        ? make.requester()
+        : ((TokenQuestion.End) change).requester();
   }
 
   @Override
@@ -92,47 +112,47 @@ public final class TokenStore
   @Override
   public SignalHandler<AccessTokens> signalHandler() {
     return newSignalHandlerBuilder()
-        .onSignal(RecoveryCompleted.class, (tokens, signal) -> parts.seen().accept(tokens))
+        .onSignal(
+            RecoveryCompleted.class,
+            (tokens, signal) -> {
+              backlog.recovered();
+              parts.seen().accept(tokens);
+            })
         .build();
   }
 
   @Override
   public CommandHandler<Message, TokenEvent, AccessTokens> commandHandler() {
-    return newCommandHandlerBuilder()
-        .forAnyState()
-        .onCommand(Change.class, this::onChange)
-        .onCommand(Recorded.class, this::onRecorded)
-        .onCommand(LogLost.class, this::onLogLost)
-        .build();
+    return backlog.handler(
+        newCommandHandlerBuilder()
+            .forAnyState()
+            .onCommand(Change.class, this::onChange)
+            .onCommand(Recorded.class, this::onRecorded)
+            .onCommand(LogLost.class, this::onLogLost)
+            .build());
   }
 
   private Effect<TokenEvent, AccessTokens> onChange(AccessTokens tokens, Change change) {
-    decided(tokens, change)
-        .ifPresent(
-            event ->
-                context.pipeToSelf(
-                    parts.log().submit(List.of(entry(event))),
-                    (records, failure) ->
-                        failure == null ? new Recorded(change) : new LogLost(change, failure)));
+    Optional<TokenEvent> event = decided(tokens, change);
+    if (event.isPresent()) {
+      logging = true;
+      context.pipeToSelf(
+          parts.log().submit(List.of(entry(event.get()))),
+          (records, failure) ->
+              failure == null ? new Recorded(change, event.get()) : new LogLost(change, failure));
+    }
     return Effect().none();
   }
 
-  /**
-   * Validates the change again before persisting it, since another may have overtaken it during the
-   * audit write.
-   */
   private Effect<TokenEvent, AccessTokens> onRecorded(AccessTokens tokens, Recorded recorded) {
-    Change change = recorded.change();
-    Optional<TokenEvent> event = decided(tokens, change);
-    if (event.isEmpty()) {
-      return Effect().none();
-    }
+    logging = false;
     return Effect()
-        .persist(event.get())
+        .persist(recorded.event())
         .thenRun(
             (AccessTokens after) -> {
               parts.seen().accept(after);
-              answer(event.get() instanceof TokenEvent.Ended ? tokens : after, change);
+              answer(
+                  recorded.event() instanceof TokenEvent.Ended ? tokens : after, recorded.change());
             });
   }
 
@@ -165,6 +185,7 @@ public final class TokenStore
 
   /** Drops the change. The coordinator halts (I7). */
   private Effect<TokenEvent, AccessTokens> onLogLost(LogLost lost) {
+    logging = false;
     var answer = new CoordinatorCommand.Unwritable(UNRECORDED, Replies.RETRY_AFTER);
     lost.change().asked().replyTo().tell(answer);
     parts.parent().tell(new LogFailed(lost.cause()));
