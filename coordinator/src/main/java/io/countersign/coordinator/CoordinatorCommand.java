@@ -152,7 +152,13 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
    * @param prefix lower-case hex digits
    * @param limit the largest number of ids to return
    */
-  record FindIds(String prefix, int limit, ActorRef<Reply> replyTo) implements CoordinatorCommand {}
+  record FindIds(String caller, String prefix, int limit, ActorRef<Reply> replyTo)
+      implements CoordinatorCommand {
+    /** Searches without a caller's name share one queue. */
+    public FindIds(String prefix, int limit, ActorRef<Reply> replyTo) {
+      this("", prefix, limit, replyTo);
+    }
+  }
 
   /** The reply to {@link FindIds}. */
   record Ids(List<Octets> ids) implements Reply {

@@ -106,7 +106,8 @@ class EmbeddedDirectoryTest {
             .containsExactly(
                 Stream.of(5, 4, 3, 2, 1, 0).map(n -> ended.get(n).hex()).toArray(String[]::new));
         List<RequestEvent> events =
-            TestCoordinator.await(RequestHistory.get(next.system()).events(ended.get(0).hex()));
+            TestCoordinator.await(
+                RequestHistory.get(next.system()).events("console", ended.get(0).hex()));
         CoordinatorCommand.Found archived =
             ArchivedRequest.found(events, RING.ring(), now.instant());
         assertThat(archived.view().state()).isEqualTo("signed");

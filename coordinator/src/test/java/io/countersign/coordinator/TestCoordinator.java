@@ -196,7 +196,7 @@ public final class TestCoordinator implements AutoCloseable {
     RequestHistory history = RequestHistory.get(system);
     history.follow(sources);
     var all = new HistoryPager.Call(new HistoryQuery(Map.of()), HistoryPager.Sight.ALL, "", 100);
-    return await(history.page(List.of(), all)).orElseThrow().requests().stream()
+    return await(history.page(TestRing.REQUESTER, List.of(), all)).orElseThrow().requests().stream()
         .map(HistoryEntry::id)
         .toList();
   }

@@ -23,7 +23,7 @@ record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
     if (!(reply instanceof NotFound missing) || !history.hasArchived()) {
       return CompletableFuture.completedFuture(reply);
     }
-    return HistoryRoutes.available(history.ended(missing.id().hex()))
+    return HistoryRoutes.available(history.ended(requester, missing.id().hex()))
         .thenApplyAsync(
             ended ->
                 ended
@@ -43,7 +43,9 @@ record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
     if (!history.mayHaveArchivedSince(earliestEnd)) {
       return submit.get();
     }
-    return HistoryRoutes.available(history.ended(signed.id().hex()))
+    // They do not queue behind the requester's own searches.
+    String caller = "submissions of " + signed.request().requester();
+    return HistoryRoutes.available(history.ended(caller, signed.id().hex()))
         .thenComposeAsync(
             ended ->
                 ended.isEmpty()

@@ -60,7 +60,7 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
   /** The file as a string, because its bytes must reach a page unchanged. */
   record EvidenceText(String evidence) {}
 
-  CompletionStage<HttpResponse> list(HttpRequest request, HistoryPager.Sight sight) {
+  CompletionStage<HttpResponse> list(HttpRequest request, String caller, HistoryPager.Sight sight) {
     Map<String, String> parameters = new HashMap<>();
     for (Pair<String, String> one : request.getUri().query().toList()) {
       if (parameters.put(one.first(), one.second()) != null) {
@@ -82,7 +82,7 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
     }
     return asker
         .ask(CoordinatorCommand.ListAll::new)
-        .thenCompose(list -> available(history.page(list.requests(), call)))
+        .thenCompose(list -> available(history.page(caller, list.requests(), call)))
         .thenApply(
             page ->
                 page.orElseThrow(
@@ -102,8 +102,8 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
         : response.addHeader(RawHeader.create(NEXT, page.next()));
   }
 
-  CompletionStage<HttpResponse> sheet(String id) {
-    return ended(id)
+  CompletionStage<HttpResponse> sheet(String id, String node) {
+    return ended(id, node)
         .thenApplyAsync(
             ended -> {
               RequestState stored = replayed(ended.events());
@@ -118,9 +118,10 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
 
   /** Evidence yields the signature, so it goes only to a node that has an approver of its key. */
   CompletionStage<HttpResponse> evidence(String id, String node) {
-    return ended(id)
+    return ended(id, node)
         .thenApplyAsync(ended -> signed(ended, node), disk)
-        .thenCompose(stored -> list(stored).thenApplyAsync(list -> evidence(stored, list), disk))
+        .thenCompose(
+            stored -> list(stored, node).thenApplyAsync(list -> evidence(stored, list), disk))
         .thenApply(
             file -> Routes.ok(new EvidenceText(new String(file.octets(), StandardCharsets.UTF_8))));
   }
@@ -159,13 +160,13 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
   }
 
   /** Returns the list of a long batch, which its entries' own events lack. */
-  private CompletionStage<Optional<Octets>> list(RequestState stored) {
+  private CompletionStage<Optional<Octets>> list(RequestState stored, String node) {
     Optional<MandateState.Cover> lacking =
         stored.mandate().cover().filter(cover -> cover.content().length() == 0);
     if (lacking.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    return available(history.events(lacking.get().mandate().id().hex()))
+    return available(history.events(node, lacking.get().mandate().id().hex()))
         .thenApplyAsync(
             events ->
                 Optional.of(
@@ -195,8 +196,8 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
     return stored;
   }
 
-  private CompletionStage<RequestHistory.Ended> ended(String id) {
-    return available(history.ended(Routes.requireId(id)))
+  private CompletionStage<RequestHistory.Ended> ended(String id, String node) {
+    return available(history.ended(node, Routes.requireId(id)))
         .thenApply(
             ended -> ended.orElseThrow(() -> Problem.notFound("no request " + id + " has ended")));
   }

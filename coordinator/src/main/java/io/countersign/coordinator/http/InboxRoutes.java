@@ -125,7 +125,10 @@ final class InboxRoutes {
                       pathPrefix(segment(), requester -> own.routes(request, card, requester));
                   case "history" ->
                       pathEnd(
-                          () -> read(request, caller -> history.list(request, sightOf(caller))));
+                          () ->
+                              read(
+                                  request,
+                                  caller -> history.list(request, caller.card(), sightOf(caller))));
                   case "delegations" -> delegations.ofCard(request, card);
                   default -> oneRequest(request, card, id);
                 }));
@@ -284,6 +287,7 @@ final class InboxRoutes {
       BiFunction<Octets, ActorRef<CoordinatorCommand.Reply>, CoordinatorCommand> message) {
     return RequestIds.resolve(
             asker,
+            caller.card(),
             id,
             view -> maySee(caller, view),
             (full, to) ->

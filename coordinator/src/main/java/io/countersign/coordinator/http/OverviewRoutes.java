@@ -51,16 +51,22 @@ record OverviewRoutes(
         pathEnd(() -> onGet(this::ring)),
         path("requests", () -> onGet(() -> requests(request))),
         path(segment("requests").slash(segment()), id -> onGet(() -> timeline(id))),
-        path("history", () -> onGet(() -> history.list(request, Sight.ALL))),
-        path(segment("history").slash(segment()), id -> onGet(() -> history.sheet(id))),
+        path("history", () -> onGet(() -> history.list(request, node(request), Sight.ALL))),
+        path(
+            segment("history").slash(segment()),
+            id -> onGet(() -> history.sheet(id, node(request)))),
         path(
             segment("history").slash(segment()).slash("evidence"),
-            id -> onGet(() -> history.evidence(id, ClientIdentity.console(request, setup.ring())))),
+            id -> onGet(() -> history.evidence(id, node(request)))),
         path("activity", () -> onGet(() -> activity(request))),
         pathPrefix(
             segment("keys").slash(segment()),
             name -> authority.reads(request, () -> Routes.key(setup.ring(), name))),
         path("expiries", () -> onGet(this::expiries)));
+  }
+
+  private String node(HttpRequest request) {
+    return ClientIdentity.console(request, setup.ring());
   }
 
   private CompletionStage<HttpResponse> ring() {

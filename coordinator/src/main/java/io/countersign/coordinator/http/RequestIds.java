@@ -38,6 +38,7 @@ final class RequestIds {
    */
   static CompletionStage<Octets> resolve(
       Asker asker,
+      String caller,
       String text,
       Predicate<RequestView> listed,
       BiFunction<Octets, ActorRef<Reply>, CoordinatorCommand> show) {
@@ -51,7 +52,9 @@ final class RequestIds {
       return CompletableFuture.completedFuture(Octets.ofHex(prefix));
     }
     return asker
-        .ask((ActorRef<Reply> to) -> new CoordinatorCommand.FindIds(prefix, MATCHES_MAX + 1, to))
+        .ask(
+            (ActorRef<Reply> to) ->
+                new CoordinatorCommand.FindIds(caller, prefix, MATCHES_MAX + 1, to))
         .thenCompose(reply -> visible(asker, matches(prefix, reply), show))
         .thenApply(views -> only(prefix, views.stream().filter(listed).toList()));
   }

@@ -74,7 +74,9 @@ final class RequestRoutes {
         pathEnd(() -> onGet(() -> list(request, requester))),
         pathEnd(() -> onPost(() -> submit(request, requester, Routes.waitOf(request, setup)))),
         path("range", () -> onPost(() -> submitRange(request, requester))),
-        path("history", () -> onGet(() -> history.list(request, Sight.ofRequester(requester)))),
+        path(
+            "history",
+            () -> onGet(() -> history.list(request, requester, Sight.ofRequester(requester)))),
         path("grants", () -> onGet(() -> mandates.grants(request, requester))),
         pathPrefix(segment(), prefix -> oneRequest(request, prefix, requester)));
   }
@@ -108,6 +110,7 @@ final class RequestRoutes {
     requireValidWait(request);
     return RequestIds.resolve(
         asker,
+        requester,
         prefix,
         view -> true,
         (id, replyTo) -> new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo));

@@ -8,6 +8,7 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.event.EventSerializer;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
+import io.countersign.coordinator.internal.support.Turns;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.coordinator.journal.internal.EventSource;
 import io.countersign.protocol.internal.text.Causes;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A coordinator's history of requests. All work runs on one thread of its own, and none delays a
  * signature. An answer covers every request that had ended before the call; while the history is
- * too far behind for that, the call fails with {@link Unavailable}. Thread-safe.
+ * too far behind for that, the call fails with {@link Unavailable}. Callers take turns.
+ * Thread-safe.
  */
 public final class RequestHistory implements Extension {
   /** The name of its directory, within the journal's. */
@@ -40,11 +41,11 @@ public final class RequestHistory implements Extension {
   private static final String DISPATCHER = "countersign.coordinator.history-dispatcher";
   private static final Duration PAUSE = Duration.ofSeconds(15);
   private static final Duration TURN = Duration.ofSeconds(2);
-  private static final int QUEUED_MAX = 32;
+  private static final int QUEUED_PER_CALLER = 32;
 
   private final ExtendedActorSystem system;
   private final Executor thread;
-  private final Semaphore places = new Semaphore(QUEUED_MAX);
+  private final Turns turns;
   private final HistoryPager pager = new HistoryPager();
   private volatile @Nullable Sources sources;
   private volatile boolean archived;
@@ -88,6 +89,7 @@ public final class RequestHistory implements Extension {
   private RequestHistory(ExtendedActorSystem system) {
     this.system = system;
     this.thread = system.dispatchers().lookup(DISPATCHER);
+    this.turns = new Turns(thread, QUEUED_PER_CALLER);
   }
 
   public static RequestHistory get(ClassicActorSystemProvider system) {
@@ -109,8 +111,8 @@ public final class RequestHistory implements Extension {
    * @return empty if the history has no request that the call's cursor names
    */
   public CompletionStage<Optional<HistoryPage>> page(
-      List<RequestView> views, HistoryPager.Call call) {
-    return ask(current -> pager.page(current, views, call));
+      String caller, List<RequestView> views, HistoryPager.Call call) {
+    return ask(caller, current -> pager.page(current, views, call));
   }
 
   /**
@@ -158,8 +160,9 @@ public final class RequestHistory implements Extension {
   }
 
   /** Returns the request with this id, if it has ended. */
-  public CompletionStage<Optional<Ended>> ended(String id) {
+  public CompletionStage<Optional<Ended>> ended(String caller, String id) {
     return ask(
+        caller,
         current -> {
           Optional<HistoryStore.Row> row = current.store().find(id, 0, Long.MAX_VALUE);
           return row.isEmpty()
@@ -169,21 +172,23 @@ public final class RequestHistory implements Extension {
   }
 
   /** Returns the events of an open or ended request; none if they are nowhere. */
-  public CompletionStage<List<RequestEvent>> events(String id) {
+  public CompletionStage<List<RequestEvent>> events(String caller, String id) {
     return ask(
+        caller,
         current -> {
           Optional<HistoryStore.Row> row = current.store().find(id, 0, Long.MAX_VALUE);
           return row.isEmpty() ? current.inJournal(id) : current.ofEnded(row.get().entry());
         });
   }
 
-  private <T> CompletionStage<T> ask(Work<T> work) {
-    if (!places.tryAcquire()) {
-      return CompletableFuture.failedFuture(
-          new Unavailable("too many searches of the history are running: try again"));
-    }
-    return CompletableFuture.supplyAsync(() -> answer(work), thread)
-        .whenComplete((answer, failure) -> places.release());
+  private <T> CompletionStage<T> ask(String caller, Work<T> work) {
+    return turns
+        .offer(caller, () -> answer(work))
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    new Unavailable(
+                        "too many of your searches of the history are running: try again")));
   }
 
   private synchronized <T> T answer(Work<T> work) {
