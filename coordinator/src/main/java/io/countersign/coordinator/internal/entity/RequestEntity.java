@@ -36,8 +36,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +60,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private final ActorContext<RequestCommand> context;
   private final RequestSteps steps;
   private final RequestPublisher shown;
-  private final Waiters waiters;
+  private final RequestAnswers answers;
   private final EffectRunner effects;
   private final CaGate authority;
   private final List<ActorRef<CoordinatorCommand.Reply>> submitting = new ArrayList<>();
@@ -92,7 +93,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     this.effects = new EffectRunner(id, parts, context);
     this.authority = new CaGate(context);
     this.shown = new RequestPublisher(id, parts, context);
-    this.waiters = new Waiters(parts.core().limits().waitersPerRequest(), parts.monotonicClock());
+    this.answers = new RequestAnswers(id, parts, steps, shown);
   }
 
   static Behavior<RequestCommand> create(Octets id, RequestServices parts) {
@@ -133,9 +134,9 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .onCommand(RequestCommand.Recorded.class, this::onRecorded)
         .onCommand(RequestCommand.LogLost.class, this::onLogLost)
         .onCommand(RequestCommand.Submit.class, this::onSubmit)
-        .onCommand(RequestCommand.Show.class, this::onShow)
-        .onCommand(RequestCommand.ShowChains.class, this::onShowChains)
-        .onCommand(RequestCommand.ShowTimeline.class, this::onShowTimeline)
+        .onCommand(RequestCommand.Show.class, reading(answers::show))
+        .onCommand(RequestCommand.ShowChains.class, reading(answers::showChains))
+        .onCommand(RequestCommand.ShowTimeline.class, reading(answers::showTimeline))
         .onCommand(RequestCommand.Decide.class, this::onDecide)
         .onCommand(RequestCommand.Cancel.class, this::onCancel)
         .onCommand(RequestCommand.End.class, this::onEnd)
@@ -156,6 +157,14 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .onCommand(RequestCommand.DelegationsRead.class, this::onDelegationsRead)
         .onCommand(RequestCommand.Retire.class, this::onRetire);
     return backlog.handler(handlers.build());
+  }
+
+  private <M> BiFunction<RequestState, M, Effect<RequestEvent, RequestState>> reading(
+      BiConsumer<RequestState, M> answer) {
+    return (stored, message) -> {
+      answer.accept(stored, message);
+      return Effect().none();
+    };
   }
 
   private void onStop() {
@@ -215,14 +224,14 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     if (stored.isEmpty() && !clients.isEmpty()) {
       parts.parent().tell(new RequestNotice.NotStored(id, context.getSelf(), clients));
     } else {
-      clients.forEach(client -> client.tell(found(stored)));
+      clients.forEach(client -> client.tell(answers.found(stored)));
     }
   }
 
   private Effect<RequestEvent, RequestState> onSubmit(
       RequestState stored, RequestCommand.Submit message) {
     if (!stored.isEmpty()) {
-      message.replyTo().tell(found(stored));
+      message.replyTo().tell(answers.found(stored));
       return Effect().none();
     }
     submitting.add(message.replyTo());
@@ -235,49 +244,10 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         });
   }
 
-  private Effect<RequestEvent, RequestState> onShow(
-      RequestState stored, RequestCommand.Show message) {
-    if (stored.isEmpty() || !message.may().test(stored.resolved())) {
-      message.replyTo().tell(new CoordinatorCommand.NotFound(id));
-    } else if (stored.isEnded() || message.waitFor().isZero()) {
-      message.replyTo().tell(found(stored));
-    } else {
-      waiters.add(message.replyTo(), message.waitFor());
-      armTimer();
-    }
-    return Effect().none();
-  }
-
-  private Effect<RequestEvent, RequestState> onShowChains(
-      RequestState stored, RequestCommand.ShowChains message) {
-    CoordinatorCommand.ShowChains asked = message.asked();
-    boolean visible =
-        !stored.isEmpty() && stored.resolved().concerns(asked.agent(), parts.core().ring());
-    asked
-        .replyTo()
-        .tell(
-            visible
-                ? new CoordinatorCommand.Chains(
-                    steps.quorumView(current(stored)).chainsOf(asked.agent(), asked.inPerson()),
-                    steps.quorumView(stored).unlocking().offersFor(asked.agent()))
-                : new CoordinatorCommand.NotFound(id));
-    return Effect().none();
-  }
-
-  private Effect<RequestEvent, RequestState> onShowTimeline(
-      RequestState stored, RequestCommand.ShowTimeline message) {
-    CoordinatorCommand.Reply reply =
-        stored.isEmpty()
-            ? new CoordinatorCommand.NotFound(id)
-            : new CoordinatorCommand.Course(
-                found(stored).view(), stored.history().timeline().moments());
-    return Effect().reply(message.replyTo(), reply);
-  }
-
   private Effect<RequestEvent, RequestState> onDecide(
       RequestState stored, RequestCommand.Decide message) {
     CoordinatorCommand.Decide asked = message.decision();
-    RequestState current = current(stored);
+    RequestState current = answers.current(stored);
     Decisions.Outcome outcome =
         new Decisions(
                 parts.core().ring().snapshot(),
@@ -287,7 +257,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
             .of(id, asked.agent(), asked.type(), asked.evidence());
     outcome.lateVeto().ifPresent(veto -> shown.forward(stored.resolved(), veto));
     if (outcome.events().isEmpty()) {
-      asked.replyTo().tell(outcome.refused().orElseGet(() -> found(stored)));
+      asked.replyTo().tell(outcome.refused().orElseGet(() -> answers.found(stored)));
       return Effect().none();
     }
     RequestInput.Decided decided = new RequestInput.Decided(outcome.events());
@@ -298,7 +268,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
           outcome
               .delegationUses()
               .forEach(use -> parts.parent().tell(new RequestNotice.DelegationUsed(use)));
-          asked.replyTo().tell(found(after));
+          asked.replyTo().tell(answers.found(after));
         });
   }
 
@@ -318,7 +288,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
           .tell(new CoordinatorCommand.NotTaken(new EvidenceException("request:signing", why)));
       return Effect().none();
     }
-    return take(stored, new RequestInput.Cancelled(), after -> asked.replyTo().tell(found(after)));
+    return take(
+        stored, new RequestInput.Cancelled(), after -> asked.replyTo().tell(answers.found(after)));
   }
 
   private Effect<RequestEvent, RequestState> onEnd(
@@ -332,7 +303,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       shown.forward(stored.resolved(), asked.statement());
     }
     RequestInput ended = new RequestInput.MandateEnded(asked.statement());
-    return take(stored, ended, after -> asked.replyTo().tell(found(after)));
+    return take(stored, ended, after -> asked.replyTo().tell(answers.found(after)));
   }
 
   private Effect<RequestEvent, RequestState> onCaChecked(
@@ -403,7 +374,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
 
   private Effect<RequestEvent, RequestState> onRetire(
       RequestState stored, RequestCommand.Retire message) {
-    waiters.answer(true, () -> found(stored));
+    answers.endWaits(stored);
     return Effect().stop();
   }
 
@@ -420,7 +391,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     RequestCore.Step step = steps.take(stored, input);
     if (step.events().isEmpty()) {
       effects.run(authority.pass(stored, step.effects()));
-      after(stored, step);
+      answers.after(stored, step);
       then.accept(stored);
       return Effect().none();
     }
@@ -466,7 +437,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
             (RequestState after) -> {
               count(events, after);
               effects.run(authority.pass(after, step.effects()));
-              after(after, step);
+              answers.after(after, step);
               then.accept(after);
             });
   }
@@ -478,34 +449,5 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       acceptedAt = now.minusSeconds(before);
     }
     parts.counters().stored(events, after, Duration.between(acceptedAt, now));
-  }
-
-  /** Around a resharing, the step may have seen another epoch, with other device indices. */
-  private void after(RequestState stored, RequestCore.Step step) {
-    RequestState current = current(stored);
-    boolean sameEpoch =
-        current.isEmpty()
-            || current.resolved().record().epoch() == step.stored().resolved().record().epoch();
-    boolean wasApproved = shown.isApproved();
-    shown.tell(
-        current, steps.progress(), sameEpoch ? step.quorumView() : steps.quorumView(current));
-    waiters.answer(stored.isEnded() || (shown.isApproved() && !wasApproved), () -> found(stored));
-    armTimer();
-  }
-
-  private void armTimer() {
-    steps.armTimer(
-        Stream.concat(waiters.next().stream(), shown.nextReminder().stream())
-            .min(Instant::compareTo));
-  }
-
-  private CoordinatorCommand.Found found(RequestState stored) {
-    RequestState current = current(stored);
-    return shown.found(current, steps.progress(), steps.quorumView(current));
-  }
-
-  /** Returns a waiting request under its key's present devices, which no event tells it of. */
-  private RequestState current(RequestState stored) {
-    return stored.running() ? stored : stored.revised(parts.core().ring());
   }
 }
