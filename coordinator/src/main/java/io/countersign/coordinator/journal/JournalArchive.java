@@ -12,9 +12,14 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** Access to an archived or copied journal file. Each read scans the whole file. */
 public final class JournalArchive {
+  /** The name of an archive that was written atomically. Other files were once appended to. */
+  private static final Pattern WRITTEN_WHOLE =
+      Pattern.compile("archive-.*Z-[0-9a-f]{16}\\.journal");
+
   private JournalArchive() {}
 
   /** Callback that receives events in the order in which they were written. */
@@ -24,9 +29,9 @@ public final class JournalArchive {
   }
 
   /**
-   * Reads the events of one persistence id, ignoring an interrupted write at the end.
+   * Reads the events of one persistence id, ignoring an interrupted write at the end of a journal.
    *
-   * @throws JournalDamaged if a frame before the end is not as it was written
+   * @throws JournalDamaged if any other frame is not as it was written
    * @throws IOException if the file is no journal or cannot be read
    */
   public static void read(Path file, String persistenceId, Reader reader) throws IOException {
@@ -88,22 +93,47 @@ public final class JournalArchive {
             file + ": " + Versions.unreadable(version.get(), JournalLimits.VERSION));
       }
       long at = Frame.FILE_HEADER_OCTETS;
-      while (at < in.size()) {
+      long previous = 0;
+      long size = in.size();
+      while (at < size) {
         EncodedFrame frame;
         try {
           frame = JournalScan.reread(in, at, file.toString());
         } catch (JournalDamaged e) {
-          if (in.size() - at > JournalLimits.BATCH_BYTES) {
-            throw e;
+          if (WRITTEN_WHOLE.matcher(String.valueOf(file.getFileName())).matches()
+              || !isInterruptedWrite(in, previous, at, size)) {
+            throw new JournalDamaged(
+                file.toString(),
+                at,
+                "a frame is cut short or its checksum is wrong",
+                "Unless the file is still being copied, keep it elsewhere and restore a copy;"
+                    + " without one, truncate it to that length, which loses the later requests");
           }
           return at;
         }
         if (frame.payload() instanceof FramePayload.Write write) {
           writes.accept(write);
         }
+        previous = at;
         at += Frame.HEADER_OCTETS + frame.octets().length;
       }
       return at;
     }
+  }
+
+  /**
+   * @param previous the offset of the last good frame, or 0 if there is none
+   */
+  private static boolean isInterruptedWrite(
+      SeekableByteChannel in, long previous, long bad, long size) throws IOException {
+    if (size - bad > JournalLimits.BATCH_BYTES) {
+      return false;
+    }
+    long batch =
+        Frame.header(JournalScan.read(in, previous, Frame.HEADER_OCTETS), 0)
+            .map(last -> last.left() == 0 ? last.batch() + 1 : last.batch())
+            .orElse(1L);
+    byte[] tail = JournalScan.read(in, bad, Math.toIntExact(size - bad));
+    return new TornTail(tail, bad, batch).isUnfinishedWrite(0);
   }
 }

@@ -11,16 +11,16 @@ public final class JournalDamaged extends JournalException {
   private final long offset;
 
   JournalDamaged(String file, long offset, String reason) {
-    super(
-        "journal damaged: "
-            + file
-            + " at byte "
-            + offset
-            + ": "
-            + reason
-            + ". The coordinator does not start on it. Keep the file as evidence and restore a"
-            + " copy; without one, requests accepted after that byte are lost",
-        null);
+    this(
+        file,
+        offset,
+        reason,
+        "The coordinator does not start on it. Keep the file as evidence and restore a copy;"
+            + " without one, requests accepted after that byte are lost");
+  }
+
+  JournalDamaged(String file, long offset, String reason, String advice) {
+    super("journal damaged: " + file + " at byte " + offset + ": " + reason + ". " + advice, null);
     this.file = file;
     this.offset = offset;
   }
