@@ -7,6 +7,7 @@ import io.countersign.coordinator.internal.history.HistoryEntry;
 import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
 import io.countersign.protocol.evidence.SignedRequest;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -31,6 +32,20 @@ record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
                     .map(this::found)
                     .orElse(reply),
             disk);
+  }
+
+  /** Returns the requester's ended requests with this id prefix; none if nothing is archived. */
+  CompletionStage<List<RequestIds.Match>> startingWith(String prefix, String requester) {
+    if (!history.hasArchived()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    return HistoryRoutes.available(history.startingWith(requester, prefix, RequestIds.MATCHES_MAX))
+        .thenApply(
+            entries ->
+                entries.stream()
+                    .map(one -> new RequestIds.Match(one.id(), one.name(), one.state()))
+                    .distinct()
+                    .toList());
   }
 
   /**

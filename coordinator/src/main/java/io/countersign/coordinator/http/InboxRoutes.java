@@ -291,7 +291,8 @@ final class InboxRoutes {
             id,
             view -> maySee(caller, view),
             (full, to) ->
-                new CoordinatorCommand.ShowToAgent(full, caller.agent(), Duration.ZERO, to))
+                new CoordinatorCommand.ShowToAgent(full, caller.agent(), Duration.ZERO, to),
+            prefix -> CompletableFuture.completedFuture(List.of()))
         .thenCompose(full -> requireAllowed(caller, full))
         .thenCompose(full -> ask(full, waitFor, replyTo -> message.apply(full, replyTo)));
   }

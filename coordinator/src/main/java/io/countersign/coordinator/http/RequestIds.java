@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,7 +26,9 @@ final class RequestIds {
   private static final Pattern FORM = Pattern.compile("[0-9a-fA-F]{4," + DIGITS + "}");
 
   /** Limit on matches, because each is read from the journal to find its owner. */
-  private static final int MATCHES_MAX = 32;
+  static final int MATCHES_MAX = 32;
+
+  record Match(String id, String name, String state) {}
 
   private RequestIds() {}
 
@@ -34,6 +37,7 @@ final class RequestIds {
    *
    * @param show makes the command that shows a request to this caller, without waiting
    * @param listed a further condition on what the caller may see
+   * @param archived searches for a prefix that matches nothing in the journal
    * @return fails with {@link Problem} {@code not-found} or {@code ambiguous-id}
    */
   static CompletionStage<Octets> resolve(
@@ -41,7 +45,8 @@ final class RequestIds {
       String caller,
       String text,
       Predicate<RequestView> listed,
-      BiFunction<Octets, ActorRef<Reply>, CoordinatorCommand> show) {
+      BiFunction<Octets, ActorRef<Reply>, CoordinatorCommand> show,
+      Function<String, CompletionStage<List<Match>>> archived) {
     if (!FORM.matcher(text).matches()) {
       throw Problem.notFound(
           "'%s' is no request id: give its 64 hex digits, or at least the first 4"
@@ -56,7 +61,16 @@ final class RequestIds {
             (ActorRef<Reply> to) ->
                 new CoordinatorCommand.FindIds(caller, prefix, MATCHES_MAX + 1, to))
         .thenCompose(reply -> visible(asker, matches(prefix, reply), show))
-        .thenApply(views -> only(prefix, views.stream().filter(listed).toList()));
+        .thenApply(
+            views ->
+                views.stream()
+                    .filter(listed)
+                    .map(v -> new Match(v.id(), v.name(), v.state()))
+                    .toList())
+        .thenCompose(
+            found ->
+                found.isEmpty() ? archived.apply(prefix) : CompletableFuture.completedFuture(found))
+        .thenApply(found -> only(prefix, found));
   }
 
   private static List<Octets> matches(String prefix, Reply reply) {
@@ -85,22 +99,19 @@ final class RequestIds {
                     .toList());
   }
 
-  private static Octets only(String prefix, List<RequestView> views) {
-    if (views.isEmpty()) {
-      throw Problem.notFound(
-          "no request of yours has an id that begins with "
-              + prefix
-              + "; an archived one needs its whole id");
+  private static Octets only(String prefix, List<Match> found) {
+    if (found.isEmpty()) {
+      throw Problem.notFound("no request of yours has an id that begins with " + prefix);
     }
-    if (views.size() > 1) {
+    if (found.size() > 1) {
       String candidates =
-          views.stream()
-              .sorted(Comparator.comparing(RequestView::id))
+          found.stream()
+              .sorted(Comparator.comparing(Match::id))
               .map(v -> "%s (%s, %s)".formatted(v.id(), Name.printable(v.name()), v.state()))
               .collect(Collectors.joining(", "));
       throw Problem.ambiguousId(
           "several ids begin with " + prefix + ", give more digits: " + candidates);
     }
-    return Octets.ofHex(views.get(0).id());
+    return Octets.ofHex(found.get(0).id());
   }
 }

@@ -113,7 +113,8 @@ final class RequestRoutes {
         requester,
         prefix,
         view -> true,
-        (id, replyTo) -> new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo));
+        (id, replyTo) -> new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo),
+        digits -> lookup.archives().startingWith(digits, requester));
   }
 
   /** Rejects a malformed {@code wait} first, even if the operation does not wait. */

@@ -105,6 +105,10 @@ final class ApiFixture {
     this.terminal = HttpClient.newBuilder().sslContext(made.tls(TestRing.REQUESTER)).build();
   }
 
+  RequestHistory history() {
+    return RequestHistory.get(coordinator.system());
+  }
+
   private HttpSetup setup(Clock clock) {
     return new HttpSetup(
         TestRing.COORDINATOR,

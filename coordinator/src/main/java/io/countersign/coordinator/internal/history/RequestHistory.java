@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -169,6 +170,20 @@ public final class RequestHistory implements Extension {
               ? Optional.empty()
               : Optional.of(new Ended(row.get().entry(), current.ofEnded(row.get().entry())));
         });
+  }
+
+  /** Returns some of a requester's ended requests whose ids begin with four or more digits. */
+  public CompletionStage<List<HistoryEntry>> startingWith(
+      String requester, String prefix, int most) {
+    var search = new HistoryStore.Search(List.of(Terms.hash(prefix)), 0, Long.MAX_VALUE);
+    Predicate<HistoryEntry> matches =
+        entry -> entry.id().startsWith(prefix) && entry.requester().equals(requester);
+    return ask(
+        requester,
+        current ->
+            current.store().before(current.store().size(), search, matches, most).stream()
+                .map(HistoryStore.Row::entry)
+                .toList());
   }
 
   /** Returns the events of an open or ended request; none if they are nowhere. */
