@@ -9,10 +9,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
@@ -36,6 +34,12 @@ final class LinkWatch {
   private static final int ANSWER_TICKS = 15;
   private static final long CONNECT_TICKS = ConnectionLimits.HANDSHAKE_TIMEOUT.dividedBy(TICK);
 
+  /**
+   * How many of the peer's connections one of ours may outlive. A connection that carries only
+   * answers sends no handshakes, so only the peer can miss it.
+   */
+  private static final int MAX_OUTLIVED = 2;
+
   private final Duration tick;
 
   /** By host and port. */
@@ -45,7 +49,8 @@ final class LinkWatch {
 
   /** The connections to one peer. */
   private static final class Link {
-    final Set<TlsConnection> established = new HashSet<>();
+    /** Each with the number of connections that the peer has since opened for its answers. */
+    final Map<TlsConnection, Integer> established = new HashMap<>();
 
     /** Those that have not finished their TLS handshake, with the tick at which they began. */
     final Map<TlsConnection, Long> connecting = new HashMap<>();
@@ -74,6 +79,7 @@ final class LinkWatch {
     Link link = links.get(peer.getHost().orElse("") + ":" + peer.getPort().orElse(0));
     if (link != null && first) {
       link.unanswered.clear();
+      link.established.replaceAll((connection, count) -> count + 1);
     } else if (link != null) {
       link.unanswered.poll();
     }
@@ -92,7 +98,7 @@ final class LinkWatch {
 
   private synchronized void sent(Link link, TlsConnection connection, boolean needsAnswer) {
     if (link.connecting.remove(connection) != null) {
-      link.established.add(connection);
+      link.established.put(connection, 0);
       link.unanswered.clear(); // They may have been lost with the connection that this replaces.
     }
     if (needsAnswer) {
@@ -106,7 +112,7 @@ final class LinkWatch {
   }
 
   private void check(String peer, Link link) {
-    link.established.removeIf(TlsConnection::isClosed);
+    link.established.keySet().removeIf(TlsConnection::isClosed);
     link.connecting.keySet().removeIf(TlsConnection::isClosed);
     link.connecting.forEach(
         (connection, began) -> {
@@ -114,10 +120,16 @@ final class LinkWatch {
             connection.abort(peer + " does not finish the TLS handshake");
           }
         });
+    link.established.forEach(
+        (connection, count) -> {
+          if (count > MAX_OUTLIVED) {
+            connection.abort(peer + " connects again and again, so it may not hear this node");
+          }
+        });
     Long oldest = link.unanswered.peek();
     if (oldest != null && now - oldest > ANSWER_TICKS && !link.established.isEmpty()) {
       LOG.info("{} does not answer: connecting again", peer);
-      link.established.forEach(connection -> connection.abort(peer + " does not answer"));
+      link.established.keySet().forEach(connection -> connection.abort(peer + " does not answer"));
       link.unanswered.clear();
     }
   }

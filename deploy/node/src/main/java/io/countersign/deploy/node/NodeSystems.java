@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,8 +143,8 @@ final class NodeSystems {
             journal,
             new RingSetup(ring));
     try {
-      return ActorSystem.create(guardian, config.ring(), setup);
-    } catch (RemoteTransportException | CompletionException e) {
+      return create(guardian, setup);
+    } catch (RemoteTransportException | CompletionException | TimeoutException e) {
       throw new IOException(
           "the node cannot listen at "
               + config.bind().listen()
@@ -153,5 +154,11 @@ final class NodeSystems {
               + " add bind { host = \"0.0.0.0\" } to node.conf",
           e);
     }
+  }
+
+  /** Akka does not declare the exception with which it gives up binding. */
+  private ActorSystem<Void> create(Behavior<Void> guardian, ActorSystemSetup setup)
+      throws TimeoutException {
+    return ActorSystem.create(guardian, config.ring(), setup);
   }
 }

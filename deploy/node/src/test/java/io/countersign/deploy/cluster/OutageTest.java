@@ -14,12 +14,16 @@ import akka.cluster.MemberStatus;
 import akka.remote.RARP;
 import akka.remote.artery.ArteryTransport;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Outages between real Artery nodes, whose timeouts are scaled down. */
 class OutageTest {
@@ -31,15 +35,18 @@ class OutageTest {
 
   private final LoopbackCluster nodes;
   private final List<Relay> relays;
-  private final ActorSystem<Void> coordinator;
-  private final ActorSystem<Void> device;
+  private ActorSystem<Void> coordinator;
+  private ActorSystem<Void> device;
 
   OutageTest(@TempDir Path folder) throws IOException {
     nodes = new LoopbackCluster(folder, "127.0.0.1");
     nodes.linkTick(Duration.ofMillis(200));
     relays = List.of(new Relay(nodes.address(COORDINATOR)), new Relay(nodes.address(DEVICE)));
-    coordinator = start(COORDINATOR, relays.get(0));
-    device = start(DEVICE, relays.get(1));
+  }
+
+  private void startBoth(String settings) throws IOException {
+    coordinator = start(COORDINATOR, relays.get(0), settings);
+    device = start(DEVICE, relays.get(1), settings);
   }
 
   @AfterEach
@@ -52,7 +59,8 @@ class OutageTest {
 
   /** This device never gives up by itself, like one of release 0.4.0. */
   @Test
-  void aNodeThatWasRemovedDuringACutIsToldSo() {
+  void aNodeThatWasRemovedDuringACutIsToldSo() throws IOException {
+    startBoth(QUICK);
     Address address = Cluster.get(device).selfAddress();
     var transport = (ArteryTransport) ((RARP) RARP.get(coordinator)).provider().transport();
     relays.forEach(Relay::cut);
@@ -68,13 +76,30 @@ class OutageTest {
   }
 
   @Test
-  void connectionsThatAFirewallForgotAreReplaced() {
+  void connectionsThatAFirewallForgotAreReplaced() throws IOException {
+    startBoth(QUICK);
     await("an answer", this::coordinatorAnswers);
 
     relays.forEach(Relay::forget);
 
     await("an answer over new connections", this::coordinatorAnswers);
     assertThat(Cluster.get(device).selfMember().status()).isEqualTo(MemberStatus.up());
+  }
+
+  /** In a large ring most nodes do not monitor each other, so one connection has only answers. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  @Tag("slow")
+  void soIsEitherConnectionAlone(int index) throws IOException {
+    startBoth(
+        "akka.cluster.failure-detector { heartbeat-interval = 1 h, expected-response-after = 1 h }");
+    Relay relay = relays.get(0);
+    await("both connections", () -> coordinatorAnswers() && relay.open().size() == 2);
+    Socket one = relay.open().get(index);
+
+    relay.forget(one);
+
+    await("the device replaces it", () -> coordinatorAnswers() && one.isClosed());
   }
 
   private boolean coordinatorAnswers() {
@@ -87,12 +112,12 @@ class OutageTest {
         .join();
   }
 
-  private ActorSystem<Void> start(String name, Relay relay) throws IOException {
+  private ActorSystem<Void> start(String name, Relay relay, String settings) throws IOException {
     ActorSystem<Void> system =
         nodes.start(
             name,
             relay.back(),
-            QUICK,
+            settings,
             Behaviors.setup(
                 context -> {
                   context.spawn(Behaviors.ignore(), "presence");

@@ -5,11 +5,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** A firewall in front of a node. It swallows the bytes of a connection that it has forgotten. */
 final class Relay implements AutoCloseable {
@@ -17,7 +20,8 @@ final class Relay implements AutoCloseable {
   private final Endpoint back;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger generation = new AtomicInteger();
+  private final List<Socket> callers = new CopyOnWriteArrayList<>();
+  private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
   private volatile boolean cut;
 
   Relay(Endpoint announced) throws IOException {
@@ -35,7 +39,16 @@ final class Relay implements AutoCloseable {
   }
 
   void forget() {
-    generation.incrementAndGet();
+    forgotten.addAll(callers);
+  }
+
+  void forget(Socket caller) {
+    forgotten.add(caller);
+  }
+
+  /** Returns the connections that their callers have not closed. */
+  List<Socket> open() {
+    return callers.stream().filter(caller -> !caller.isClosed()).toList();
   }
 
   void cut() {
@@ -64,31 +77,34 @@ final class Relay implements AutoCloseable {
   }
 
   private void connect(Socket caller) {
-    int current = generation.get();
-    int known = cut ? -1 : current;
+    callers.add(caller);
+    if (cut) {
+      forget(caller);
+    }
     sockets.add(caller);
     try {
       Socket node = new Socket(front.getInetAddress(), back.port());
       sockets.add(node);
-      threads.execute(() -> copy(caller, node, known));
-      threads.execute(() -> copy(node, caller, known));
+      threads.execute(() -> copy(caller, node, caller));
+      threads.execute(() -> copy(node, caller, caller));
     } catch (IOException absent) {
       end(caller);
     }
   }
 
-  private void copy(Socket from, Socket to, int known) {
+  private void copy(Socket from, Socket to, Socket caller) {
     byte[] bytes = new byte[16384];
     try {
       for (int count; (count = from.getInputStream().read(bytes)) >= 0; ) {
-        if (known == generation.get()) {
+        if (!forgotten.contains(caller)) {
           to.getOutputStream().write(bytes, 0, count);
         }
       }
+      from.close();
     } catch (IOException broken) {
       end(from);
     }
-    if (known == generation.get()) {
+    if (!forgotten.contains(caller)) {
       end(to);
     }
   }

@@ -215,7 +215,10 @@ class PreflightTest {
     divert("fra", main("fra-coordinator"), socket(spare));
     start("fra");
     pass(13);
-    assertThat(at("fra").failures()).singleElement().asString().contains("loopback interface", "to itself");
+    assertThat(at("fra").failures())
+        .singleElement()
+        .asString()
+        .contains("loopback interface", "to itself");
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RejoiningCluster implements Outbox, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RejoiningCluster.class);
-  private static final long RETRY_SECONDS = 3;
+  private static final long SECONDS_BETWEEN_STARTS = 3;
 
   private final Starter starter;
   private ActorSystem<Void> member;
@@ -70,8 +70,8 @@ public final class RejoiningCluster implements Outbox, AutoCloseable {
       } catch (IOException e) {
         // An outage may also take away the host's address, or the resolver of its name.
         LOG.warn("{}", e.getMessage());
-        stopped.copy().completeOnTimeout(null, RETRY_SECONDS, TimeUnit.SECONDS).join();
       }
+      stopped.copy().completeOnTimeout(null, SECONDS_BETWEEN_STARTS, TimeUnit.SECONDS).join();
     }
   }
 
