@@ -14,14 +14,11 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.internal.text.Causes;
-import io.countersign.protocol.internal.x509.CertificateParser;
 import io.countersign.service.internal.storage.Storage;
 import io.countersign.service.internal.storage.StorageException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -185,7 +182,7 @@ public final class AcmeAdministration {
     Set<String> owners = Set.copyOf(accounts);
     Map<String, List<Order>> byKey =
         registry
-            .current()
+            .revocable()
             .filter(order -> owners.contains(order.account()))
             .collect(Collectors.groupingBy(order -> keyName(access.ring(), order.fixed().key())));
     List<String> revoked = new ArrayList<>();
@@ -198,7 +195,10 @@ public final class AcmeAdministration {
       if (usable) {
         try (CertificateAuthority ca = CertificateAuthority.open(ring.clientConfig(), name)) {
           new RingIssuing(access, ca, name)
-              .revokeAll(certificates(group.getValue()), reason, SIGNING);
+              .revokeAll(
+                  group.getValue().stream().map(order -> order.fixed().serial()).toList(),
+                  reason,
+                  SIGNING);
         } catch (AcmeException e) {
           throw new AdminException(
               Reason.REMOTE, e.detail() + ": see 'countersign status', then repeat this command");
@@ -207,22 +207,6 @@ public final class AcmeAdministration {
       group.getValue().forEach(order -> (usable ? revoked : left).add(order.id()));
     }
     return new Ended(accounts, revoked, left);
-  }
-
-  private static List<X509Certificate> certificates(List<Order> orders) {
-    List<X509Certificate> all = new ArrayList<>();
-    for (Order order : orders) {
-      try {
-        all.add(CertificateParser.parse(order.certificate().toByteArray()));
-      } catch (CertificateException e) {
-        throw new AdminException(
-            Reason.LOCAL,
-            "the stored certificate "
-                + order.id()
-                + " is damaged: revoke it with 'countersign ca revoke --serial'");
-      }
-    }
-    return all;
   }
 
   private static String keyName(Ring ring, String serial) {

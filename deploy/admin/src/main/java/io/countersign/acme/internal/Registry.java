@@ -86,6 +86,19 @@ record Registry(Storage storage, TraceArchive archive, Clock clock) {
         .filter(order -> order.certificate().length() > 0 && order.fixed().notAfter() >= now);
   }
 
+  /**
+   * Returns those, and the orders for which the ring was asked: it may have signed, or still may.
+   */
+  Stream<Order> revocable() {
+    long now = clock.instant().getEpochSecond();
+    return Order.all(storage)
+        .filter(order -> order.fixed().notAfter() >= now)
+        .filter(
+            order ->
+                order.certificate().length() > 0
+                    || Issuance.Draft.in(storage).find(order.id()).isPresent());
+  }
+
   /** Returns the traces of these accounts, and of the accounts that these bindings have made. */
   Collection<Trace> tracesOf(List<String> ids) throws IOException {
     Set<String> owners = new HashSet<>();

@@ -211,7 +211,8 @@ final class RingIssuing implements Issuing {
     try {
       Deadline end = Deadline.after(patience);
       boolean collected = awaitOpenCrl(end).filter(certificate::equals).isPresent();
-      CaResult<RevocationList> result = signCrl(List.of(certificate), reason, end.remaining());
+      CaResult<RevocationList> result =
+          signCrl(List.of(certificate), List.of(), reason, end.remaining());
       if (result.value().isEmpty()) {
         RequestStatus status = result.status().orElseThrow();
         openCrl = Optional.of(new OpenCrl(status.id(), certificate));
@@ -237,10 +238,13 @@ final class RingIssuing implements Issuing {
     return answer.map(signed -> earlier.revoked());
   }
 
-  /** Signs one CRL with all the certificates, for a command. It leaves no request open. */
-  void revokeAll(List<X509Certificate> certificates, RevocationReason reason, Duration wait)
+  /**
+   * Signs one CRL with all the serial numbers, issued or not, for a command. It leaves no request
+   * open.
+   */
+  void revokeAll(List<BigInteger> serials, RevocationReason reason, Duration wait)
       throws IOException, InterruptedException {
-    CaResult<RevocationList> result = signCrl(certificates, reason, wait);
+    CaResult<RevocationList> result = signCrl(List.of(), serials, reason, wait);
     if (result.value().isEmpty()) {
       RequestStatus status = result.status().orElseThrow();
       if (!status.hasEnded()) {
@@ -251,7 +255,10 @@ final class RingIssuing implements Issuing {
   }
 
   private CaResult<RevocationList> signCrl(
-      List<X509Certificate> certificates, RevocationReason reason, Duration wait)
+      List<X509Certificate> certificates,
+      List<BigInteger> serials,
+      RevocationReason reason,
+      Duration wait)
       throws IOException, InterruptedException {
     // The publisher drops expired entries only from a CRL at half of its life, which a steady
     // flow of revocations never lets one reach.
@@ -261,9 +268,12 @@ final class RingIssuing implements Issuing {
     }
     return ca.revoke(
             certificates,
-            List.of(),
+            serials,
             reason,
-            CrlOptions.DEFAULT.withLifetime(terms().crlLifetime()).withDropExpired(prune))
+            CrlOptions.DEFAULT
+                .withLifetime(terms().crlLifetime())
+                .withDropExpired(prune)
+                .withAllowUnknown(true))
         .options(OPTIONS)
         .run(wait);
   }

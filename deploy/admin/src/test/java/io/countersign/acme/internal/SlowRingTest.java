@@ -135,6 +135,19 @@ class SlowRingTest {
   }
 
   @Test
+  void anOrderThatTheRingMayStillSignIsRevokedWithItsAccount() throws Exception {
+    server.client().order(NAME);
+    assertThat(finalizedOrder().call()).isEqualTo("processing");
+
+    var serials = server.registry().revocable().map(order -> order.fixed().serial()).toList();
+    assertThatThrownBy(() -> issuing.revokeAll(serials, REASON, Duration.ZERO))
+        .hasMessageContaining("has not signed");
+
+    assertThat(serials).hasSize(1);
+    assertThat(contents.get(lastCrl).hex()).contains(serials.get(0).toString(16));
+  }
+
+  @Test
   void theServerGetsItsOwnCertificate() throws Exception {
     assertThatThrownBy(own::renewIfDue).hasMessageContaining("has not signed");
     endOpenRequests("signed");
