@@ -21,13 +21,19 @@ public final class HostRoutes {
 
   static final Duration RECHECK = Duration.ofMinutes(5);
 
+  /** Where another machine may share the address, an outage must not long pass for no hairpin. */
+  static final Duration RECHECK_SHARED = Duration.ofSeconds(10);
+
   private final Network network;
   private final LongSupplier nanos;
   private final Map<String, Supplier<List<Integer>>> ownPorts = new ConcurrentHashMap<>();
   private final Map<InetAddress, Hairpin> hairpins = new ConcurrentHashMap<>();
 
-  /** Whether NAT led this machine's connection to its public address back to it, and when. */
-  private record Hairpin(boolean works, long at) {}
+  /**
+   * Whether NAT led this machine's connection to its public address back to it, and until when that
+   * counts.
+   */
+  private record Hairpin(boolean works, long until) {}
 
   public HostRoutes(Network network, LongSupplier nanos) {
     this.network = network;
@@ -86,13 +92,18 @@ public final class HostRoutes {
   private boolean lacksHairpin(InetAddress outside, Supplier<List<Integer>> ports) {
     long now = nanos.getAsLong();
     Hairpin known = hairpins.get(outside);
-    if (known == null || now - known.at() >= RECHECK.toNanos()) {
-      for (int port : ports.get()) {
-        if (network.accepts(InetAddress.getLoopbackAddress(), port)) {
-          known = new Hairpin(network.accepts(outside, port), now);
-          hairpins.put(outside, known);
-          break;
-        }
+    if (known == null || now - known.until() >= 0) {
+      List<Integer> all = ports.get();
+      List<Integer> here =
+          all.stream()
+              .filter(port -> network.accepts(InetAddress.getLoopbackAddress(), port))
+              .toList();
+      if (!here.isEmpty()) {
+        boolean works = network.accepts(outside, here.get(0));
+        known =
+            new Hairpin(
+                works, now + (works || here.equals(all) ? RECHECK : RECHECK_SHARED).toNanos());
+        hairpins.put(outside, known);
       }
     }
     return known != null && !known.works();

@@ -44,7 +44,7 @@ class HostRoutesTest {
     assertThat(routes.to("ams")).isEqualTo(ip("192.0.2.3"));
 
     network.open.clear();
-    now += HostRoutes.RECHECK.toNanos();
+    now += HostRoutes.RECHECK_SHARED.toNanos();
     assertThat(routes.to("fra")).as("while that node restarts").isEqualTo(ip("127.0.0.1"));
 
     network.open.addAll(List.of("127.0.0.1:7103", FOUR + ":7103"));
