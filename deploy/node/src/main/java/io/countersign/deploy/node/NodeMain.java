@@ -74,7 +74,7 @@ public final class NodeMain {
         readAhead(AkkaClassLoader.of(config.role()));
       }
       try (NodeKeys keys = NodeKeys.open(config, clock)) {
-        return new NodeMain(conf, OwnHost.settle(config, keys.ring()), keys, clock, parts)
+        return new NodeMain(conf, OwnHost.settle(conf, config, keys.ring()), keys, clock, parts)
             .run(keys)
             .code();
       }

@@ -72,9 +72,9 @@ class BindReaderTest {
 
   private NodeConfig started(String text, String... addresses) throws IOException {
     FakeNetwork network = new FakeNetwork("192.0.2.1", "2001:db8::1");
-    Stream.of("node.example", "api.example", "inner.example")
-        .forEach(name -> network.name(name, addresses));
-    return new OwnHost(network).applied(read(text));
+    Stream.of("node.example", "api.example").forEach(name -> network.name(name, addresses));
+    return new OwnHost(network)
+        .applied(Files.writeString(folder.resolve("started.conf"), text), read(text));
   }
 
   @Test
@@ -90,7 +90,7 @@ class BindReaderTest {
   void aSingleAddressAnotherMachinesNameAndAnOperatorsChoiceStay() throws IOException {
     assertThat(started(DEVICE, "192.0.2.1")).isEqualTo(read(DEVICE));
     assertThat(started(DEVICE, "192.0.2.9", "2001:db8::9")).isEqualTo(read(DEVICE));
-    String chosen = DEVICE + "bind.host = inner.example";
+    String chosen = DEVICE + "bind.host = node.example";
     assertThat(started(chosen, "192.0.2.1", "2001:db8::1")).isEqualTo(read(chosen));
   }
 

@@ -2,12 +2,14 @@ package io.countersign.deploy.membership.internal;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.net.HostRoutes;
 import io.countersign.protocol.internal.net.Network;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -21,8 +23,8 @@ public record OwnHost(Network network) {
   private static final Pattern MEANT_AS_IS = Pattern.compile("(?i)(.*\\.)?localhost|[0-9.]+|.*:.*");
 
   /** Returns the configuration with which a node runs, and tells {@link HostRoutes} its host. */
-  public static NodeConfig settle(NodeConfig stored, Ring ring) {
-    NodeConfig config = new OwnHost(new Network()).applied(Moves.applied(stored, ring));
+  public static NodeConfig settle(Path conf, NodeConfig stored, Ring ring) {
+    NodeConfig config = new OwnHost(new Network()).applied(conf, Moves.applied(stored, ring));
     HostRoutes.SYSTEM.own(config.listen().host(), () -> neighbours(config, ring));
     return config;
   }
@@ -58,8 +60,11 @@ public record OwnHost(Network network) {
     }
   }
 
-  /** A socket to which {@code bind} gives a host of its own keeps it. */
-  public NodeConfig applied(NodeConfig config) {
+  /** A node whose file has {@code bind} listens exactly where that says. */
+  public NodeConfig applied(Path conf, NodeConfig config) {
+    if (Hocon.parse(conf, reportedBefore -> {}).hasPath("bind")) {
+      return config;
+    }
     UnaryOperator<Endpoint> own = binding(config.listen());
     NodeConfig.Part part = config.part();
     Optional<Endpoint> api = config.bind().api();
