@@ -101,7 +101,8 @@ final class NodeSystems {
               cluster(settings).admit(context, forwarder, context.getSystem()::terminate);
               return Behaviors.empty();
             }),
-        ConfigFactory.empty(),
+        // As it stops, it would print a warning for each connection, outside the form of the log.
+        ConfigFactory.parseString("akka.stdout-loglevel = OFF"),
         settings);
   }
 

@@ -67,8 +67,9 @@ public final class RejoiningCluster implements Outbox, AutoCloseable {
       try {
         member = starter.start(this::forwarder);
         LOG.info("this node joins the cluster again");
-      } catch (IOException e) {
+      } catch (IOException | IllegalStateException e) {
         // An outage may also take away the host's address, or the resolver of its name.
+        // Artery also refuses to start once the JVM has begun to exit, which stops the role next.
         LOG.warn("{}", e.getMessage());
       }
       stopped.copy().completeOnTimeout(null, SECONDS_BETWEEN_STARTS, TimeUnit.SECONDS).join();
