@@ -27,7 +27,11 @@ public record Finding(Kind kind, String request, String detail) {
      */
     FORGOTTEN,
     /** A log is damaged, or an action is missing from it. */
-    UNRECORDED
+    UNRECORDED,
+    /** The ring did not become whole by itself after a fault. */
+    STRANDED,
+    /** A node's process ended, and no fault explains it. */
+    DIED
   }
 
   @Override

@@ -26,6 +26,12 @@ final class History {
   /** Agents whose cards approve automatically. */
   List<String> machines = List.of();
 
+  /** Empty in a history of release 0.4.0 or earlier. */
+  List<String> coordinators = List.of();
+
+  /** What the ring lacked, each time that it did not become whole. */
+  final List<String> stranded = new ArrayList<>();
+
   long begin;
 
   /** The time at which the last fault ended. */
@@ -71,6 +77,7 @@ final class History {
         title = line.text("title");
         key = line.text("key");
         machines = line.texts("machines");
+        coordinators = line.has("coordinators") ? line.texts("coordinators") : List.of();
       }
       case "skipped" -> skipped.add(line.text("kind") + ": " + line.text("why"));
       case "fault" -> {
@@ -84,6 +91,12 @@ final class History {
           faults.computeIfPresent(
               line.number("number"),
               (number, f) -> new Fault(number, f.kind(), f.victims(), f.detail(), f.begin(), at));
+      case "recovery" -> {
+        String missing = String.join("; ", line.texts("missing"));
+        if (!missing.isEmpty()) {
+          stranded.add(line.number("seconds") + " s after " + line.text("after") + ": " + missing);
+        }
+      }
       case "healed" -> healed = at;
       case "supervised" -> supervised.add(new SupervisorEvent(at, line.text("what")));
       case "asked" -> {

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /**
  * Checks a chaos drill's output directory for requests that were lost, signed twice or signed
- * without their approvals.
+ * without their approvals, and for nodes that died or did not come back.
  */
 public final class Judge {
   /** The name of the history file. */
@@ -58,7 +58,7 @@ public final class Judge {
    */
   public static Verdict judge(Path folder) throws IOException, InterruptedException {
     History history = History.read(folder.resolve(HISTORY));
-    Judge judge = new Judge(folder, history, new ArrayList<>());
+    Judge judge = new Judge(folder, history, new ArrayList<>(Recoveries.check(history)));
 
     Set<String> keys = new TreeSet<>(Set.of(history.key));
     history.requests.values().forEach(asked -> keys.add(asked.key));

@@ -17,6 +17,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Plants one defect at a time in a drill's output and checks that the judge names it. */
 class JudgeTest {
@@ -49,6 +51,46 @@ class JudgeTest {
     assertThat(verdict.signed()).isEqualTo(1);
     assertThat(verdict.latency().get("serial").median()).isEqualTo(8_000);
     assertThat(Files.readString(folder.resolve("report.html"))).contains("All as promised");
+  }
+
+  @Test
+  void findsARingThatDidNotBecomeWholeEvenIfItIsLater() throws Exception {
+    recovery(4, List.of());
+    assertThat(found()).isEmpty();
+
+    recovery(5, List.of("amber is down"));
+    recovery(10, List.of());
+    assertThat(drill.judge().lines())
+        .contains("FOUND STRANDED: 120 s after split: amber is down", "NOT as promised");
+  }
+
+  private void recovery(long at, List<String> missing) {
+    drill.event(at, "recovery", Map.of("after", "split", "seconds", 120, "missing", missing));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kill, amber, amber, 137, 5, false",
+    "kill, amber, basalt, 137, 5, true",
+    "kill, amber, amber, 70, 5, true",
+    "kill, amber, amber, 137, 3, true",
+    "io-error, amber, amber, 74, 66, false",
+    "io-error, amber, amber, 74, 67, true",
+    "split, amber, amber, 75, 5, true",
+    "split, amber, coordinator, 75, 5, false",
+    "slow-disk, coordinator, coordinator, 255, 5, true"
+  })
+  void findsAnExitThatNoFaultExplains(
+      String kind, String victim, String node, int code, long at, boolean died) throws Exception {
+    drill.event(
+        4, "fault", Map.of("number", 1, "kind", kind, "victims", List.of(victim), "detail", ""));
+    drill.event(6, "over", Map.of("number", 1));
+    String what = node + ": ended with exit code " + code + ", starts again in 500 ms";
+    drill.event(at, "supervised", Map.of("what", what));
+    assertThat(found()).as("in a history of release 0.4.0").isEmpty();
+
+    drill.history.get(0).put("coordinators", List.of("coordinator"));
+    assertThat(found()).isEqualTo(died ? List.of(Kind.DIED) : List.of());
   }
 
   @Test
