@@ -114,9 +114,9 @@ final class Approver implements AutoCloseable {
         history.add("decided", what);
         return;
       } catch (ApiException e) {
-        if (!e.transientFailure() || over.getAsBoolean()) {
+        if (!ChaosRing.mayPass(e) || over.getAsBoolean()) {
           // A call that got no answer may have been stored.
-          if (unanswered || e.transientFailure()) {
+          if (unanswered || ChaosRing.mayPass(e)) {
             history.add("undecided", what);
           }
           return;

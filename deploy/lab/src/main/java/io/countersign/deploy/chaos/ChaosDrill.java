@@ -34,18 +34,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
  * A chaos test on real processes. Creates a temporary ring, injects faults while clients request
- * signatures, heals the ring, and has the judge check that no accepted request was lost or signed
- * twice (I6). Not thread-safe.
+ * signatures, waits for the ring to recover, and has the judge check that no accepted request was
+ * lost or signed twice (I6). Not thread-safe.
  */
 public final class ChaosDrill {
   private static final Duration START = Duration.ofMinutes(8);
-  private static final Duration HEAL = Duration.ofMinutes(2);
   private static final Duration SETTLE = Duration.ofSeconds(60);
   private static final long POLL_MILLIS = 200;
   private static final int LINE = 64;
@@ -140,11 +140,21 @@ public final class ChaosDrill {
       history.add(
           "begin",
           Map.of(
-              "title", settings.title(), "key", LocalPlan.MAIN, "machines", machines(ring.ring())));
+              "title",
+              settings.title(),
+              "key",
+              LocalPlan.MAIN,
+              "machines",
+              machines(ring.ring()),
+              "coordinators",
+              ring.coordinators()));
 
-      List<Client.Open> asked = signUnderFaults(ring, people, faults, budget, history);
+      Recovery recovery = new Recovery(ring, history, progress);
+      List<Client.Open> asked = signUnderFaults(ring, people, faults, budget, recovery, history);
       history.add("healed", Map.of());
-      heal(ring, people);
+      progress.accept("all faults are over; waiting for the ring to recover");
+      recovery.check("the last fault");
+      awaitDecisions(people);
       progress.accept("checking the final state of " + asked.size() + " requests");
       new FinalCheck(ring, people, history).settle(asked, SETTLE);
       settled.set(true);
@@ -167,19 +177,26 @@ public final class ChaosDrill {
       Approvers people,
       FaultCatalog faults,
       FaultBudget budget,
+      Recovery recovery,
       HistoryWriter history)
       throws IOException, InterruptedException {
     Random random = new Random(settings.seed());
     long end = System.nanoTime() + settings.length().toNanos();
     FaultTally tally = new FaultTally();
     List<Client> clients = new ArrayList<>();
-    BooleanSupplier over = () -> System.nanoTime() > end || isEnough(clients, tally, faults);
+    BooleanSupplier over =
+        () -> System.nanoTime() > end || recovery.hasFailed() || isEnough(clients, tally, faults);
     // A change that has begun is finished under load and faults.
     BooleanSupplier quiet = () -> over.getAsBoolean() && !tally.isChanging();
     for (int i = 0; i < settings.clients(); i++) {
       Random own = new Random(random.nextLong());
       clients.add(new Client(ring, people, history, own, settings.pauseMillis(), quiet));
     }
+    List<Callable<Boolean>> all = new ArrayList<>(clients);
+    Client polled = new Client(ring, people, history, new Random(~settings.seed()), 0, quiet);
+    clients.add(polled);
+    faults.add(
+        SystemCommand.missing(SyncFaults.NEEDS), Map.of(SlowDisk.KIND, new SlowDisk(ring, polled)));
     Map<Boolean, List<String>> byOperator =
         faults.kinds().stream().collect(Collectors.partitioningBy(Settings.CHANGES::contains));
     List<List<String>> nemeses =
@@ -193,13 +210,24 @@ public final class ChaosDrill {
       throw new IOException(
           "--fault-count cannot be reached without faults: change --faults or --at-once");
     }
-    List<Callable<Boolean>> all = new ArrayList<>(clients);
+    BiFunction<List<String>, BooleanSupplier, Nemesis> nemesis =
+        (kinds, stop) -> {
+          Random own = new Random(random.nextLong());
+          return new Nemesis(
+              ring, faults, kinds, budget, history, tally, recovery, own, progress, stop);
+        };
     for (List<String> kinds : nemeses) {
-      Random own = new Random(random.nextLong());
-      BooleanSupplier stop = Settings.CHANGES.containsAll(kinds) ? over : quiet;
-      all.add(new Nemesis(ring, faults, kinds, budget, history, tally, own, progress, stop));
+      all.add(nemesis.apply(kinds, Settings.CHANGES.containsAll(kinds) ? over : quiet));
+    }
+    if (!nemeses.isEmpty() && settings.lasting().isEmpty()) {
+      Nemesis patient = nemesis.apply(faults.kinds(), over);
+      all.add(() -> patient.injectOutages(() -> Duration.ofNanos(end - System.nanoTime())));
     }
     runConcurrently(all);
+    List<String> undrawn = tally.undrawn(faults.kinds());
+    if (!undrawn.isEmpty()) {
+      progress.accept("the drill ended before it drew " + String.join(", ", undrawn));
+    }
     return clients.stream().flatMap(one -> one.asked().stream()).toList();
   }
 
@@ -210,14 +238,6 @@ public final class ChaosDrill {
     }
     return settings.documents() > 0
         && clients.stream().mapToInt(one -> one.asked().size()).sum() >= settings.documents();
-  }
-
-  private void heal(ChaosRing ring, Approvers approvers) throws InterruptedException {
-    progress.accept("all faults are over; waiting for the ring to recover");
-    if (!ring.awaitAll(HEAL)) {
-      progress.accept("not all nodes are up " + HEAL.toSeconds() + " s after the last fault");
-    }
-    awaitDecisions(approvers);
   }
 
   private static void awaitDecisions(Approvers approvers) throws InterruptedException {

@@ -24,10 +24,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,6 +39,8 @@ final class ChaosRing implements Closeable {
 
   private static final long POLL_MILLIS = 300;
   private static final String UP = "up";
+  private static final int TOO_MANY = 429;
+  private static final Duration FORK_NOTICED = Duration.ofSeconds(30);
 
   private final RingFolder folder;
   private final ClientConfig config;
@@ -47,9 +48,6 @@ final class ChaosRing implements Closeable {
   private final ApiClient api;
   private final Supervisor supervisor;
   private final Clock clock;
-
-  /** Devices that have run from an outdated disk. */
-  private final Set<String> forked = ConcurrentHashMap.newKeySet();
 
   /**
    * Opens the ring's client configuration; {@link #start} starts the nodes.
@@ -95,6 +93,16 @@ final class ChaosRing implements Closeable {
 
   ApiClient api() {
     return api;
+  }
+
+  /** Returns a client with connections of its own. */
+  ApiClient newApi() {
+    return new ApiClient(config, keys, clock);
+  }
+
+  /** Returns true if a fault or the load explains a failed call. */
+  static boolean mayPass(ApiException failure) {
+    return failure.transientFailure() || failure.status() == TOO_MANY;
   }
 
   List<String> coordinators() {
@@ -191,14 +199,13 @@ final class ChaosRing implements Closeable {
       throws InterruptedException {
     long end = System.nanoTime() + wait.toNanos();
     while (System.nanoTime() < end && !over.getAsBoolean()) {
-      nodes.stream().filter(forked::contains).forEach(this::acceptRollback);
       try {
         StatusView status = status();
         if (nodes.stream().allMatch(node -> isUp(status, node))) {
           return true;
         }
       } catch (ApiException e) {
-        if (!e.transientFailure()) {
+        if (!mayPass(e)) {
           throw e;
         }
       }
@@ -207,12 +214,48 @@ final class ChaosRing implements Closeable {
     return false;
   }
 
+  /** Returns what keeps the ring from being whole now. */
+  List<String> missing() throws IOException, InterruptedException {
+    List<String> missing = new ArrayList<>();
+    for (String node : folder.nodeNames()) {
+      if (new NodeProcess(folder.node(node)).alive().isEmpty()) {
+        missing.add(node + " does not run");
+      }
+    }
+    try {
+      StatusView status = status();
+      if (!status.halted().isEmpty()) {
+        missing.add(status.coordinator() + " is halted");
+      }
+      for (StatusView.DeviceView device : status.devices()) {
+        if (device.state().equals(UP)) {
+          missingShares(device).forEach(key -> missing.add(device.name() + " lacks key " + key));
+        } else {
+          missing.add(device.name() + " is " + device.state());
+        }
+      }
+      status.agents().stream()
+          .filter(agent -> !agent.node().isEmpty())
+          .filter(agent -> !agent.state().equals(UP) && !agent.state().equals("revoked"))
+          .map(agent -> agent.node() + " is " + agent.state())
+          .distinct()
+          .forEach(missing::add);
+    } catch (ApiException e) {
+      missing.add("no coordinator gives its status (" + e.code() + ")");
+    }
+    return missing;
+  }
+
   /**
-   * Notes that a device has its newest disk back. If it signed a log head while on the old disk, it
-   * will halt, and the drill then accepts the rollback as an operator would.
+   * Attends a device that has its newest disk back. If it signed a log head while on the old disk,
+   * it halts once a coordinator tells it, and whoever changed the disks must accept the rollback.
    */
-  void mayHaveForked(String device) {
-    forked.add(device);
+  void attendFork(String device) throws InterruptedException {
+    long end = System.nanoTime() + FORK_NOTICED.toNanos();
+    while (System.nanoTime() < end) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      acceptRollback(device);
+    }
   }
 
   private void acceptRollback(String device) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -81,13 +82,17 @@ final class Client implements Callable<Boolean> {
   @Override
   public Boolean call() throws IOException, InterruptedException {
     while (!over.getAsBoolean()) {
-      one();
+      Optional<Open> accepted = ask();
+      if (accepted.isPresent()) {
+        await(accepted.get(), seekDecisions(accepted.get()));
+      }
       TimeUnit.MILLISECONDS.sleep(pauseMillis);
     }
     return true;
   }
 
-  private void one() throws IOException, InterruptedException {
+  /** Submits a new request, and returns it if it was accepted. */
+  Optional<Open> ask() throws IOException, InterruptedException {
     byte[] octets = new byte[1 + random.nextInt(MAX_BYTES)];
     random.nextBytes(octets);
     octets[0] =
@@ -109,18 +114,20 @@ final class Client implements Callable<Boolean> {
     String id = request.id().hex();
     history.asked(id, content, key.name(), mode, algorithm.label());
     asked.add(open);
-    long end = System.nanoTime() + TIMEOUT_NANOS;
-    if (submit(open, end)) {
-      long record = ring.ring().sequence();
-      approvers.decide(open, random);
-      if (open.scenario() != ApprovalScenario.REFUSED) {
-        await(open, record, end);
-      }
-    }
+    boolean accepted = submit(open);
     requests.forget(spec);
+    return accepted ? Optional.of(open) : Optional.empty();
   }
 
-  private boolean submit(Open open, long end) throws InterruptedException {
+  /** Has the people decide in the background, and returns the number of the record in force. */
+  long seekDecisions(Open open) {
+    long record = ring.ring().sequence();
+    approvers.decide(open, random);
+    return record;
+  }
+
+  private boolean submit(Open open) throws InterruptedException {
+    long end = System.nanoTime() + TIMEOUT_NANOS;
     while (System.nanoTime() < end && !over.getAsBoolean()) {
       try {
         RequestView view = ring.api().submit(open.request().jws().text(), open.content());
@@ -134,7 +141,11 @@ final class Client implements Callable<Boolean> {
   }
 
   /** Waits for the end of a request on which the people decided under the given record. */
-  private void await(Open open, long record, long end) throws IOException, InterruptedException {
+  void await(Open open, long record) throws IOException, InterruptedException {
+    if (open.scenario() == ApprovalScenario.REFUSED) {
+      return;
+    }
+    long end = System.nanoTime() + TIMEOUT_NANOS;
     String id = open.request().id().hex();
     long decidedUnder = record;
     while (System.nanoTime() < end && !over.getAsBoolean()) {
@@ -158,7 +169,7 @@ final class Client implements Callable<Boolean> {
 
   private static void pauseOrThrow(ApiException failure) throws InterruptedException {
     String output = String.valueOf(failure.getMessage());
-    if (!failure.transientFailure() && CLOCK_CHECKS.stream().noneMatch(output::startsWith)) {
+    if (!ChaosRing.mayPass(failure) && CLOCK_CHECKS.stream().noneMatch(output::startsWith)) {
       throw failure;
     }
     TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
@@ -20,7 +19,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class DiskFaults {
   static final List<String> NEEDS = List.of("mkfs.ext4 e2fsprogs", "mount mount", "cp coreutils");
-  static final List<String> ERROR_NEEDS = List.of("strace strace");
 
   private static final String SIZE = "96M";
   private static final int COPIES = 20;
@@ -102,34 +100,6 @@ final class DiskFaults {
         () -> {
           Files.delete(filler);
           Files.delete(Path.of(filler + ".rest"));
-        });
-  }
-
-  /** Makes the node's fsync and fdatasync calls fail with EIO. */
-  ActiveFault failing(String name, Random random) throws IOException, InterruptedException {
-    Optional<ProcessHandle> process = new NodeProcess(ring.node(name)).alive();
-    if (process.isEmpty()) {
-      return new ActiveFault(List.of(name), "was down already", Undo.NOTHING);
-    }
-    Process tracer =
-        SystemCommand.start(
-            "strace",
-            "-f",
-            "-qq",
-            "-o",
-            "/dev/null",
-            "-p",
-            Long.toString(process.get().pid()),
-            "-e",
-            "trace=fdatasync,fsync",
-            "-e",
-            "inject=fdatasync,fsync:error=EIO");
-    return new ActiveFault(
-        List.of(name),
-        "its disk gives input/output errors",
-        () -> {
-          tracer.destroy();
-          tracer.waitFor();
         });
   }
 

@@ -123,7 +123,9 @@ final class DrillEnvironment implements Closeable {
       hasImages = true;
     }
     faults.add(whyNot, kinds);
-    faults.add(SystemCommand.missing(DiskFaults.ERROR_NEEDS), Map.of("io-error", disks::failing));
+    faults.add(
+        SystemCommand.missing(SyncFaults.NEEDS),
+        Map.of("io-error", (node, random) -> SyncFaults.fail(ring.node(node))));
   }
 
   /** Registers the faults that an operator brings about. Call it after {@link #prepare}. */

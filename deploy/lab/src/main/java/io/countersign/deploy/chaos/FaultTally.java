@@ -2,6 +2,7 @@ package io.countersign.deploy.chaos;
 
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /** Numbers and counts the faults of all nemeses. Thread-safe. */
@@ -24,6 +25,11 @@ final class FaultTally {
   /** Returns true while the operator is in the middle of one of the {@link Settings#CHANGES}. */
   synchronized boolean isChanging() {
     return changing;
+  }
+
+  /** Returns those of these kinds of which no fault has begun. */
+  synchronized List<String> undrawn(Collection<String> wanted) {
+    return wanted.stream().filter(kind -> !kinds.contains(kind)).toList();
   }
 
   /** Returns true if so many faults have begun, and one of each of these kinds. */

@@ -75,7 +75,7 @@ final class FinalCheck {
     } catch (ApiException e) {
       if (e.status() == NOT_FOUND) {
         return "unknown";
-      } else if (e.transientFailure()) {
+      } else if (ChaosRing.mayPass(e)) {
         return "";
       }
       throw e;

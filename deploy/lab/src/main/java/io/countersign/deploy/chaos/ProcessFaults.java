@@ -29,7 +29,13 @@ final class ProcessFaults {
   static void signal(NodeProcess node, String name) throws IOException, InterruptedException {
     Optional<ProcessHandle> process = node.alive();
     if (process.isPresent()) {
-      SystemCommand.run("kill", "-" + name, Long.toString(process.get().pid()));
+      try {
+        SystemCommand.run("kill", "-" + name, Long.toString(process.get().pid()));
+      } catch (IOException e) {
+        if (process.get().isAlive()) {
+          throw e;
+        }
+      }
     }
   }
 

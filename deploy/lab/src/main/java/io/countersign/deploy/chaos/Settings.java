@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * @param pauseMillis a client's pause between two documents
  * @param nemeses the number of concurrent faults
  * @param kinds the fault kinds, from {@link #KINDS}
- * @param lasting the duration of each fault; empty for a random one to six seconds
+ * @param lasting the duration of each fault; empty for a random one to six seconds, and some of 150
+ *     s or more
  * @param shared the reason why nodes cannot get their own hosts and disks; empty if this process
  *     has private network and mount namespaces
  * @param seed the seed of all random choices
@@ -53,6 +54,7 @@ public record Settings(
                   "delay",
                   "disk-full",
                   "io-error",
+                  SlowDisk.KIND,
                   "power-cut",
                   "old-disk"),
               CHANGES.stream())

@@ -34,13 +34,13 @@ import picocli.CommandLine.Option;
     name = "chaos",
     description = {
       "Inject faults into a temporary ring while it signs.",
-      "Afterwards the drill heals the ring and checks the clients' history, the audit"
+      "Afterwards the drill waits for a whole ring and checks the clients' history, the audit"
           + " logs and every signature. As root on Linux, each node gets its own network"
           + " namespace and disk. Otherwise all nodes use loopback, and the faults that need"
           + " isolation are skipped and listed.",
       "Example: countersign lab drill chaos --minutes 2 --output /tmp/chaos",
       "Exit codes: 0 nothing was lost; 1 local error; 6 something was lost, duplicated or"
-          + " signed without approval."
+          + " signed without approval, or a node died or did not come back."
     },
     mixinStandardHelpOptions = true)
 final class DrillChaosCommand implements Callable<Integer> {
@@ -84,7 +84,7 @@ final class DrillChaosCommand implements Callable<Integer> {
       paramLabel = "KIND",
       description =
           "Faults to inject: kill, pause, clock, deaf, cut, split, loss, delay, disk-full,"
-              + " io-error, power-cut, old-disk, refresh, reshare, revoke, replace-card, restore,"
+              + " io-error, slow-disk, power-cut, old-disk, refresh, reshare, revoke, replace-card, restore,"
               + " stale-restore (default: all).")
   private List<String> kinds = Settings.KINDS;
 
@@ -94,7 +94,8 @@ final class DrillChaosCommand implements Callable<Integer> {
       converter = DurationConverter.Seconds.class,
       defaultValue = "0",
       description =
-          "How long each fault lasts (default: one to six seconds; a bare number is seconds).")
+          "How long each fault lasts (default: one to six seconds, and some of 150 to 180"
+              + " seconds if the drill has time for them; a bare number is seconds).")
   private Duration lasting = Duration.ZERO;
 
   @Option(
