@@ -87,6 +87,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           serializers.jackson-cbor-264 = "io.countersign.deploy.cluster.internal.DisabledSerializer"
           # Lets an actor process a whole batch before it yields its thread.
           default-dispatcher.throughput = 64
+          default-dispatcher.executor = "io.countersign.deploy.cluster.internal.FreshTasks"
           default-dispatcher.fork-join-executor { parallelism-min = 1, parallelism-factor = 0.5, parallelism-max = 4 }
           internal-dispatcher = "akka.actor.default-dispatcher"
           deployment."/cluster/core/daemon".mailbox = akka.actor.mailbox.gossip

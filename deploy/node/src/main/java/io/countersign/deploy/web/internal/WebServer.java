@@ -53,6 +53,7 @@ public final class WebServer implements AutoCloseable {
         library-extensions = []
         java-flight-recorder.enabled = off
         scheduler.tick-duration = 100 ms
+        actor.default-dispatcher.executor = "io.countersign.deploy.cluster.internal.FreshTasks"
         actor.default-dispatcher.fork-join-executor { parallelism-min = 2, parallelism-max = 4 }
         actor.internal-dispatcher = akka.actor.default-dispatcher
         http.server {
