@@ -129,8 +129,8 @@ public final class Vendor {
   }
 
   /**
-   * For benchmarks/fetch.sh: encrypts the package {@code args[0]} with the SHA-256 {@code args[1]} into
-   * its own directory, and writes a terminal's files into the current one.
+   * For benchmarks/fetch.sh: encrypts the package {@code args[0]} with the SHA-256 {@code args[1]}
+   * into its own directory, and writes a terminal's files into the current one.
    */
   public static void main(String[] args) throws Exception {
     Path file = Path.of(args[0]);
