@@ -21,6 +21,10 @@ public final class Binding {
 
   private Binding() {}
 
+  public static boolean resolves(String host) {
+    return !resolved(host, new Network()).isEmpty();
+  }
+
   /** Returns true if a host resolves to an address of this machine. */
   public static boolean isLocal(String host) {
     Network network = new Network();

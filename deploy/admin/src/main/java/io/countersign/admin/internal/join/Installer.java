@@ -27,6 +27,7 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.record.RingSites;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -174,7 +175,12 @@ public final class Installer {
     } else {
       ConfigFile config = new ConfigFile(conf);
       complete.applyTo(config, role, listener);
-      Binding.applyTo(config);
+      // Outside a site, a name that does not resolve yet is no reason to open all interfaces.
+      if (Binding.resolves(config.endpoint("listen").host())
+          || RingSites.names(ring).stream()
+              .anyMatch(site -> RingSites.nodes(ring, site).contains(party.name()))) {
+        Binding.applyTo(config);
+      }
       new MachineCards(newcomer.keys()).applyTo(config, ring.agentsAt(party.name()));
       config.save();
       if (role == Role.DEVICE) {
