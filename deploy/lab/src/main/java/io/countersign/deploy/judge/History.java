@@ -29,7 +29,7 @@ final class History {
   /** Empty in a history of release 0.4.0 or earlier. */
   List<String> coordinators = List.of();
 
-  /** What the ring lacked, each time that it did not become whole. */
+  /** The parts that were missing, each time that it did not become whole. */
   final List<String> stranded = new ArrayList<>();
 
   long begin;

@@ -30,7 +30,7 @@ public final class HostRoutes {
   private final Map<InetAddress, Hairpin> hairpins = new ConcurrentHashMap<>();
 
   /**
-   * Whether NAT led this machine's connection to its public address back to it, and until when that
+   * True if NAT led this machine's connection to its public address back to it, and until when that
    * counts.
    */
   private record Hairpin(boolean works, long until) {}

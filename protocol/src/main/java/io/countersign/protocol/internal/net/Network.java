@@ -12,7 +12,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 
-/** What this machine knows of names and addresses. Tests override it. */
+/** This machine's resolver, addresses and routes. Tests override it. */
 public class Network {
   private static final int CONNECT_MILLIS = 1000;
   private static final int DISCARD_PORT = 9;
