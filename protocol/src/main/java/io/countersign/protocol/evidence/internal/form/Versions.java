@@ -19,7 +19,7 @@ public final class Versions {
    * The latest version of ring records and key records that this build reads. A node announces it,
    * and a ring writes no record that one of its nodes cannot read.
    */
-  public static final int RECORDS = 4;
+  public static final int RECORDS = 5;
 
   /**
    * The first version of ring records in which a consent carries the devices' votes, naming a build
