@@ -8,31 +8,45 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Steps that several findings share. */
-final class Cures {
+public final class Cures {
   private Cures() {}
 
   /** Returns true for a ring on one machine, whose commands create and start the nodes. */
-  static boolean isLocal(Ring ring) {
+  public static boolean isLocal(Ring ring) {
     return RingSites.names(ring).isEmpty()
         && ring.inForce(Role.COORDINATOR).stream()
             .allMatch(one -> one.address().startsWith("127."));
   }
 
-  /** Names the node's machine, unless the ring has only one. */
-  static Step at(Ring ring, String node, Step step) {
-    return isLocal(ring) ? step : step.at(node);
+  /**
+   * Returns true if the node belongs to a ring of sites, where systemd runs it as a user of its
+   * own.
+   */
+  public static boolean isInstalled(Ring ring, String node) {
+    return !RingSites.names(ring).isEmpty()
+        && ring.party(node).filter(party -> party.role() != Role.REQUESTER).isPresent();
   }
 
-  static Step start(Ring ring, String node) {
+  /**
+   * Returns a step as it is typed on a node's machine, which it names unless the ring has only one.
+   */
+  public static Step at(Ring ring, String node, Step step) {
+    if (isLocal(ring)) {
+      return step;
+    }
+    return isInstalled(ring, node) ? step.asRoot().at(node) : step.at(node);
+  }
+
+  public static Step start(Ring ring, String node) {
     return isLocal(ring)
         ? Step.run("node", "start", node)
-        : Step.byHand("run 'systemctl start countersign@%s'".formatted(node)).at(node);
+        : Step.system("systemctl", "enable", "--now", "countersign@" + node).at(node);
   }
 
-  static Step stop(Ring ring, String node) {
+  public static Step stop(Ring ring, String node) {
     return isLocal(ring)
         ? Step.run("node", "kill", node)
-        : Step.byHand("run 'systemctl stop countersign@%s'".formatted(node)).at(node);
+        : Step.system("systemctl", "stop", "countersign@" + node).at(node);
   }
 
   static Step unlock(String key) {

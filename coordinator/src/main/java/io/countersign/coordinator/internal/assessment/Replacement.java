@@ -120,7 +120,9 @@ final class Replacement {
   }
 
   private static Step newSite(String name, String... options) {
-    return Cures.run("ring join", List.of("--site", name, "--address", "HOST"), options).at(name);
+    return Cures.run("ring join", List.of("--site", name, "--address", "HOST"), options)
+        .asRoot()
+        .at(name);
   }
 
   static String operand(Ring ring, String device) {

@@ -1,7 +1,14 @@
 package io.countersign.coordinator.internal.assessment;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One step of a cure: a command, or something to do by hand.
@@ -11,44 +18,92 @@ import java.util.stream.Collectors;
  * @param node the node on whose machine to do it; empty for any machine of an administrator
  * @param approvers who must approve it, such as {@code the administrators}; may be empty
  * @param condition when it is needed, such as {@code its directory is lost}; empty for always
+ * @param shell the whole command as it is typed there; empty for a step by hand
  */
+@JsonIgnoreProperties(value = "on", allowGetters = true)
 public record Step(
-    List<String> command, String action, String node, String approvers, String condition) {
+    List<String> command,
+    String action,
+    String node,
+    String approvers,
+    String condition,
+    String shell) {
+  private static final String ADMINISTRATORS = "the administrators";
+  private static final String SUDO = "sudo ";
+
   public Step {
     command = command.stream().map(Finding::printable).toList();
     action = Finding.printable(action);
+    shell = Finding.printable(shell);
+  }
+
+  /** Earlier releases send no {@code shell}. */
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static Step read(JsonNode json) {
+    List<String> command = new ArrayList<>();
+    json.path("command").forEach(word -> command.add(word.asText()));
+    return new Step(
+        command,
+        json.path("action").asText(),
+        json.path("node").asText(),
+        json.path("approvers").asText(),
+        json.path("condition").asText(),
+        json.path("shell").asText(command.isEmpty() ? "" : typed("countersign", command)));
   }
 
   public static Step run(String... command) {
-    return new Step(List.of(command), "", "", "", "");
+    return new Step(List.of(command), "", "", "", "", typed("countersign", List.of(command)));
+  }
+
+  /** Returns a step that runs another program as root, such as {@code systemctl}. */
+  public static Step system(String program, String... arguments) {
+    String shell = SUDO + typed(program, List.of(arguments));
+    return new Step(List.of(), "run '" + shell + "'", "", "", "", shell);
   }
 
   public static Step byHand(String action) {
-    return new Step(List.of(), action, "", "", "");
+    return new Step(List.of(), action, "", "", "", "");
   }
 
   public Step at(String node) {
-    return new Step(command, action, node, approvers, condition);
+    return new Step(command, action, node, approvers, condition, shell);
   }
 
   public Step approvedBy(String approvers) {
-    return new Step(command, action, node, approvers, condition);
+    return new Step(command, action, node, approvers, condition, shell);
   }
 
   public Step onlyIf(String condition) {
-    return new Step(command, action, node, approvers, condition);
+    return new Step(command, action, node, approvers, condition, shell);
   }
 
   /** Returns this step as a change of the ring's record. */
   public Step administered() {
-    return approvedBy("the administrators");
+    return approvedBy(ADMINISTRATORS);
+  }
+
+  /** Returns this step as it is typed on a host whose nodes systemd runs. */
+  public Step asRoot() {
+    return shell.isEmpty() || shell.startsWith(SUDO)
+        ? this
+        : new Step(command, action, node, approvers, condition, SUDO + shell);
+  }
+
+  /**
+   * Returns the party on whose machine it is typed, or {@code administrator}; empty for the machine
+   * that shows it.
+   */
+  @JsonProperty
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  public String on() {
+    return node.isEmpty() && !approvers.isEmpty() && !shell.startsWith(SUDO)
+        ? "administrator"
+        : node;
   }
 
   /** Returns the command as a shell takes it, or the action. */
   public String line() {
-    return command.isEmpty()
-        ? action
-        : command.stream().map(Step::quoted).collect(Collectors.joining(" ", "countersign ", ""));
+    return shell.isEmpty() ? action : shell;
   }
 
   /** Returns where it is done and who approves, in parentheses after a space; or nothing. */
@@ -63,6 +118,11 @@ public record Step(
     return (condition.isEmpty() ? "" : "if " + condition + ", ")
         + (command.isEmpty() ? action : "run '" + line() + "'")
         + remark();
+  }
+
+  private static String typed(String program, List<String> arguments) {
+    return Stream.concat(Stream.of(program), arguments.stream().map(Step::quoted))
+        .collect(Collectors.joining(" "));
   }
 
   private static String quoted(String word) {

@@ -100,7 +100,7 @@ final class Operator {
   }
 
   private boolean byHand(Step step) {
-    if (step.action().contains("systemctl start")) {
+    if (step.action().contains("systemctl enable --now")) {
       cast.machines().startNewDevices();
       Node node = cast.machines().device(step.node());
       node.start();
