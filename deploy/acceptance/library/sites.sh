@@ -37,6 +37,8 @@ install_once() {
   done
 }
 
+# A check that needs more than ring init writes replaces this.
+amend_ring_file() { :; }
 # open_table [OPTIONS]: the people make their cards, and Ada describes the ring with these options and waits for the sites.
 open_table() {
   local host
@@ -44,6 +46,7 @@ open_table() {
   for host in ben cy dee; do send "$host" "$host.enrol" ada; done
   begin 'ring init' ada "${1:-}"
   finish 'ring init' ada
+  amend_ring_file
   begin 'ceremony table' ada
   values[HASH]=$(await 'ceremony table' ada 'join --site par --plan \K\w+(?= )')
   values[TABLE]=$(await 'ceremony table' ada 'join --site par .* --table \K\S+:7400')
