@@ -119,6 +119,9 @@ final class FreshVectors {
     }
     histories.put(
         "version 3", List.of(byAdmin(new Configuration(ring.record(), policy).firstPayload())));
+    histories.put(
+        "version 5", List.of(byAdmin(new Configuration(ring.record(), policy).firstPayload(5))));
+    histories.put("an upgrade", List.of(made.text(), people.upgrade(made.freshRing())));
   }
 
   private void keySetApart() {
@@ -149,7 +152,7 @@ final class FreshVectors {
     Map.of(
             "a repeated field", next.replaceFirst("\\{", "{\"offset\":0,"),
             "an unknown field", next.replaceFirst("\\{", "{\"more\":0,"),
-            "a later version", next.replace("\"v\":3", "\"v\":5"),
+            "a later version", next.replace("\"v\":3", "\"v\":6"),
             "an earlier version", next.replace("\"v\":3", "\"v\":2"),
             "another predecessor", next.replace(ring.hash().hex(), ring.genesis().hex()),
             "an earlier date", next.replaceFirst("\"issued\":\\d+", "\"issued\":1"),

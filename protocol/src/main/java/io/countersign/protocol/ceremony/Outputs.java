@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -154,11 +155,14 @@ public final class Outputs {
             members.agents(),
             keys,
             plan.guards());
+    Configuration content = new Configuration(record, PlanAccess.of(plan).policy());
     return Jws.unsigned(
         "RS256",
         RingRecord.TYPE,
         authority.serial().hex(),
-        new Configuration(record, PlanAccess.of(plan).policy()).firstPayload());
+        plan.v() == PlanAccess.LATEST_PLAN
+            ? content.firstPayload(Feature.DIRECT_UPGRADE.version())
+            : content.firstPayload());
   }
 
   /**

@@ -287,7 +287,7 @@ public record Plan(
    */
   public static Plan read(byte[] octets) {
     Plan plan =
-        Json.version("ceremony:plan", octets, PlanAccess.PLAN_VERSION) == VERSION
+        Json.version("ceremony:plan", octets, PlanAccess.LATEST_PLAN) == VERSION
             ? Json.read("ceremony:plan", octets, Plan.class)
             : Json.read("ceremony:plan", octets, PlanV2.class).plan();
     if (!Arrays.equals(plan.octets(), octets)) {
@@ -312,7 +312,7 @@ public record Plan(
     PlanAccess real = PlanAccess.of(this);
     PlanAccess access = PlanAccess.of(real.policy().withManufacturers(List.of()));
     return new Plan(
-        access.version(),
+        access.versionLike(v),
         ring,
         access.nonce(otherNonce),
         issued,

@@ -67,7 +67,7 @@ final class PlanCheck {
 
   void frame(int v, String ring, String nonce, long issued, long notAfter, String lead) {
     require(
-        v == access.version(),
+        v == access.versionLike(v),
         "version " + v + ", but its content is of version " + access.version());
     name("ring", ring);
     require(

@@ -15,6 +15,11 @@ public record Configuration(RingRecord record, AccessPolicy policy) {
     return Json.write(policy.equals(AccessPolicy.NONE) ? record : FirstRecordV3.of(this));
   }
 
+  /** Returns the payload of record 0 with this content, in version 3 or 5. */
+  public byte[] firstPayload(int version) {
+    return Json.write(FirstRecordV3.of(this, version));
+  }
+
   /** Returns true if both are equal apart from sequence number, previous hash and time. */
   public boolean hasSameContent(Configuration other) {
     return record.parties().equals(other.record.parties())

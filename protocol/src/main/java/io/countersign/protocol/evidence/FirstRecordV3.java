@@ -1,10 +1,11 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import java.util.List;
 
-/** The payload of record 0 in version 3: the fields of a {@link RingRecord}, and a policy. */
-@ReadsUpTo(AccessPolicy.RECORD_VERSION)
+/** The payload of record 0 in version 3 or 5: the fields of a {@link RingRecord}, and a policy. */
+@ReadsUpTo(Versions.RECORDS)
 record FirstRecordV3(
     int v,
     String ring,
@@ -18,9 +19,13 @@ record FirstRecordV3(
     AccessPolicy policy) {
 
   static FirstRecordV3 of(Configuration first) {
+    return of(first, AccessPolicy.RECORD_VERSION);
+  }
+
+  static FirstRecordV3 of(Configuration first, int version) {
     RingRecord record = first.record();
     return new FirstRecordV3(
-        AccessPolicy.RECORD_VERSION,
+        version,
         record.ring(),
         record.sequence(),
         record.previous(),

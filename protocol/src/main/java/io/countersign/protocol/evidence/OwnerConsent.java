@@ -73,7 +73,7 @@ public final class OwnerConsent {
    * @param next from {@link RingChange#configuration}
    */
   public static List<OwnerConsent> needed(Ring ring, Configuration next) {
-    return needed(ring, next, Versions.RECORDS);
+    return needed(ring, next, versionFor(ring.view(), next));
   }
 
   /** Like {@link #needed(Ring, Configuration)}, by the rules of one version of records. */
@@ -204,12 +204,20 @@ public final class OwnerConsent {
         given
             .changes()
             .applyTo(before.configuration(), RecordDraft.following(before, before.record));
-    RingView unused = before.next(next, Octets.of(octets).sha256(), Versions.RECORDS);
-    return needed(before, next, Versions.RECORDS).stream()
+    int version = versionFor(before, next);
+    RingView unused = before.next(next, Octets.of(octets).sha256(), version);
+    return needed(before, next, version).stream()
         .filter(consent -> Arrays.equals(octets, consent.unsigned().octets()))
         .findFirst()
         .orElseThrow(
             () -> new EvidenceException(CHECK, "it is not a consent that this change needs"));
+  }
+
+  /** A consent names no version. Only an upgrade changes nothing else. */
+  private static int versionFor(RingView before, Configuration next) {
+    return next.hasSameContent(before.configuration())
+        ? Versions.RECORDS
+        : Math.max(before.formatVersion, Versions.PROOFS);
   }
 
   private static Jws parse(byte[] octets) {

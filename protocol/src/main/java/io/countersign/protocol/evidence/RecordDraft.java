@@ -7,7 +7,7 @@ import java.util.Map;
  * The next unsigned configuration record for a change, in the earliest format that can hold it.
  * Version 1 is the whole {@link RingRecord}. Version 2 holds only the changes, and is used if the
  * whole record is too long, has version 2 content, or follows a version 2 record. Version 3 is used
- * from the first change of members or policy on, and version 4 from the first caller who asks for
+ * from the first change of members or policy on, and a later one from the first caller who asks for
  * it.
  *
  * @param unsigned the document for the admin key to sign

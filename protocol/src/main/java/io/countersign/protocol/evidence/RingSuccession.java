@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.change.ChangedApprovers;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
 import java.util.List;
@@ -39,7 +40,10 @@ final class RingSuccession {
       MembershipRules.checkEntries(last, next, version);
     }
     require(GuardRules.keepsDevices(last, next), "it gives a device a guard, or takes one away");
-    require(!content.hasSameContent(before.configuration()), "it changes nothing");
+    require(
+        !content.hasSameContent(before.configuration())
+            || Feature.DIRECT_UPGRADE.begins(before.formatVersion, version),
+        "it changes nothing");
   }
 
   /** From version 3 on, rejects a return to an earlier version and its weaker rules. */

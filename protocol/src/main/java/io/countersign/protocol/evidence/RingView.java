@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.change.ChangedApprovers;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.lang.ref.WeakReference;
@@ -196,8 +197,10 @@ final class RingView {
     }
     int version = version(jws.payload());
     check(
-        version == RingRecord.VERSION || version == AccessPolicy.RECORD_VERSION,
-        "record number 0 is written in version 1 or 3");
+        version == RingRecord.VERSION
+            || version == AccessPolicy.RECORD_VERSION
+            || Feature.DIRECT_UPGRADE.in(version),
+        "record number 0 is written in version 1, 3 or 5");
     Configuration content =
         version == RingRecord.VERSION
             ? new Configuration(read(jws.payload()), AccessPolicy.NONE)

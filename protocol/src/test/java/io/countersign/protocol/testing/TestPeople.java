@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.wire.Wire;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -99,6 +100,16 @@ public final class TestPeople {
     String text =
         signed(
             RecordDraft.of(ring, change.configuration(Instant.now()), 4, Wire.MAX_CONTENT)
+                .unsigned());
+    ring.take(ring.next(text));
+    return text;
+  }
+
+  /** Moves a ring to the latest version of records, and returns the record that does only that. */
+  public String upgrade(Ring ring) {
+    String text =
+        signed(
+            RecordDraft.of(ring, ring.configuration(), Versions.RECORDS, Wire.MAX_CONTENT)
                 .unsigned());
     ring.take(ring.next(text));
     return text;

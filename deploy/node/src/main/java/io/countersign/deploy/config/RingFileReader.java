@@ -29,7 +29,10 @@ import java.util.Map;
  */
 public final class RingFileReader {
   /** Version 2 of the file has an access policy, and allows a list of purposes. */
-  private static final int LATEST_VERSION = 3;
+  private static final int LATEST_VERSION = 4;
+
+  /** The version from which the ring starts at version 5 of records. */
+  private static final int STARTS_UPGRADED = 4;
 
   /** The version from which a device has a separate message server unless it says otherwise. */
   private static final int SPLIT_BY_DEFAULT = 3;
@@ -103,13 +106,15 @@ public final class RingFileReader {
     fields.close();
     List<Plan.Agent> entitled = policy.limited(keyFields.entitled(agents, keys), keys);
     PlanAccess access = hasPolicy ? policy.access(entitled, keys, makers) : PlanAccess.NONE;
+    int planVersion =
+        version >= STARTS_UPGRADED ? access.versionLike(PlanAccess.LATEST_PLAN) : access.version();
     String whole = access.nonce(nonce);
     long from = issued.getEpochSecond();
     long to = from + validity.toSeconds();
     if (problems.isEmpty()) {
       // Skipped after parse errors, whose placeholder values would cause spurious problems.
       Plan.problems(
-              access.version(),
+              planVersion,
               ring,
               whole,
               from,
@@ -125,8 +130,7 @@ public final class RingFileReader {
     }
     problems.throwIfAny(heading);
     Plan plan =
-        new Plan(
-            access.version(), ring, whole, from, to, lead, seats, entitled, keys, guard, makers);
+        new Plan(planVersion, ring, whole, from, to, lead, seats, entitled, keys, guard, makers);
     plan.obstacles().forEach(problems::add);
     problems.throwIfAny(heading);
     return plan;

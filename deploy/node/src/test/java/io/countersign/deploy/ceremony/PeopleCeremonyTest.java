@@ -21,6 +21,7 @@ import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingState;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -112,6 +113,24 @@ class PeopleCeremonyTest {
     assertThat(FurtherKeysReader.read(keys, ring, "cd".repeat(16), Instant.now()).distinctAgents())
         .extracting(Plan.Agent::name)
         .containsExactlyInAnyOrder("ada", "bo", "cy", "ci");
+  }
+
+  @Test
+  void aFileOfVersion4StartsTheRingAtVersion5() throws Exception {
+    String text =
+        RingOfPeople.TEXT
+            .replace("version = 2", "version = 4")
+            .replaceAll("\"h:[12]\"", "$0, split = off");
+    Plan plan = RingOfPeople.plan(folder, text);
+    assertThat(Plan.read(plan.octets())).isEqualTo(plan);
+    assertThat(StandIns.of(plan.rehearsed("cd".repeat(16))).plan().v()).isEqualTo(plan.v());
+
+    assertThat(CeremonyInOneProcess.make(folder, plan, ADMINISTRATOR)).isEmpty();
+
+    Path transcript = CeremonyFolder.of(folder, plan.ring()).transcript();
+    Outcome made = TranscriptFile.read(transcript, true).check().outcome().orElseThrow();
+    Ring ring = Ring.pinned(made.record(), made.pin());
+    assertThat(RingState.decodeTrusted(RingState.encode(ring)).formatVersion()).isEqualTo(5);
   }
 
   @Test

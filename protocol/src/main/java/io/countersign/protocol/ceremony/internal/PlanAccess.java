@@ -28,6 +28,9 @@ public record PlanAccess(AccessPolicy policy, String administrator, long tempora
   /** The version of plans that have these terms. */
   public static final int PLAN_VERSION = 2;
 
+  /** The version of plans with these terms whose ring starts at version 5 of records. */
+  public static final int LATEST_PLAN = 3;
+
   /** The terms that a plan of version 1 implies. */
   public static final PlanAccess NONE = of(AccessPolicy.NONE);
 
@@ -72,7 +75,7 @@ public record PlanAccess(AccessPolicy policy, String administrator, long tempora
    */
   public Plan replaceIn(Plan plan) {
     return new Plan(
-        version(),
+        versionLike(plan.v()),
         plan.ring(),
         nonce(plan.nonce()),
         plan.issued(),
@@ -89,6 +92,11 @@ public record PlanAccess(AccessPolicy policy, String administrator, long tempora
   /** Returns the earliest version of plan that can have these terms. */
   public int version() {
     return equals(NONE) ? Plan.VERSION : PLAN_VERSION;
+  }
+
+  /** Like {@link #version}, but keeps the first record version that another plan asks for. */
+  public int versionLike(int other) {
+    return other == LATEST_PLAN && !equals(NONE) ? LATEST_PLAN : version();
   }
 
   /**

@@ -7,8 +7,11 @@ import io.countersign.protocol.ceremony.RingBefore;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import java.util.List;
 
-/** The JSON form of a version 2 plan: the fields of a {@link Plan}, and its {@link PlanAccess}. */
-@ReadsUpTo(PlanAccess.PLAN_VERSION)
+/**
+ * The JSON form of a plan of version 2 or 3: the fields of a {@link Plan}, and its {@link
+ * PlanAccess}.
+ */
+@ReadsUpTo(PlanAccess.LATEST_PLAN)
 public record PlanV2(
     int v,
     String ring,

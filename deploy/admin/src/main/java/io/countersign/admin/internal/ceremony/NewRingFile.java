@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
  * @param sites each as {@code NAME=HOST[:PORT][,HOST]}
  * @param people their enrolment requests
  * @param bits of the RSA keys
+ * @param olderClients true for a ring that release 0.4.0 can read
  */
 public record NewRingFile(
     String ring,
@@ -37,12 +38,13 @@ public record NewRingFile(
     String key,
     KeyType type,
     int bits,
-    int coordinators) {
+    int coordinators,
+    boolean olderClients) {
   private static final String HEADING = "No ring file was written";
   private static final String TEMPLATE =
       """
       # Review this file together before the ceremony. All settings are in docs/setup/ceremony.md.
-      version = 3
+      version = %d
       ring = %s
 
       # Each site has a device with one share of each key, and a heartbeat source. Any %d sites can sign.
@@ -106,6 +108,7 @@ public record NewRingFile(
     }
     problems.throwIfAny(HEADING);
     return TEMPLATE.formatted(
+        olderClients ? 3 : 4,
         word(ring),
         sites.size() / 2 + 1,
         String.join("\n", siteLines),

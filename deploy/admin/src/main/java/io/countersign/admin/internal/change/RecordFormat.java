@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
@@ -32,6 +33,19 @@ final class RecordFormat {
   /** Returns the lowest version that may be written. */
   int earliest() {
     return earliestVersion;
+  }
+
+  /** Returns true if a record is due even if it changes nothing but the version. */
+  boolean upgrades() {
+    return Feature.DIRECT_UPGRADE.begins(ring().formatVersion(), earliestVersion);
+  }
+
+  /** Returns the content of a record that only upgrades, if one is due. It keeps the date. */
+  Optional<Configuration> bareUpgrade() {
+    return upgrades()
+        ? Optional.of(
+            new Configuration(RecordDraft.following(ring(), ring().record()), ring().policy()))
+        : Optional.empty();
   }
 
   /** Raises the lowest version, and refuses unless every node reads it. */

@@ -224,7 +224,7 @@ public final class RingUpdater implements AutoCloseable {
         () -> {
           Optional<Configuration> wanted = wanted(change);
           boolean withdraws;
-          if (wanted.isEmpty() || drafts.isFinished(ring(), wanted.get())) {
+          if (wanted.isEmpty() || (!format.upgrades() && drafts.isFinished(ring(), wanted.get()))) {
             whenSigned.run();
             Optional<Long> finished = drafts.finished(ring());
             if (finished.isPresent()) {
@@ -305,7 +305,7 @@ public final class RingUpdater implements AutoCloseable {
     try {
       RingChange made = change.of(ring());
       return made.changesNothing()
-          ? Optional.empty()
+          ? format.bareUpgrade()
           : Optional.of(made.configuration(clock.instant()));
     } catch (EvidenceException e) {
       throw new AdminException(Reason.REFUSED, String.valueOf(e.getMessage()));

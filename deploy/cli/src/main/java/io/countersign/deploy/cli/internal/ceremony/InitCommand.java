@@ -77,6 +77,13 @@ public final class InitCommand implements Callable<Integer> {
   private int coordinators = 1;
 
   @Option(
+      names = "--older-clients",
+      description =
+          "Make a ring that clients and nodes of release 0.4.0 can use. It lacks some protections"
+              + " against losses until 'countersign ring upgrade'.")
+  private boolean olderClients;
+
+  @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
       description = "Where to write the ring file (default: ring.conf).")
@@ -108,7 +115,7 @@ public final class InitCommand implements Callable<Integer> {
             OutputFile.Existing.forced(force),
             people);
     Plan plan =
-        new NewRingFile(ring, sites, people, key, keyType, bits, coordinators)
+        new NewRingFile(ring, sites, people, key, keyType, bits, coordinators, olderClients)
             .write(target, Clock.systemUTC());
     new SiteRisks(plan).lines().forEach(Console::say);
     if (people.size() == 2) {

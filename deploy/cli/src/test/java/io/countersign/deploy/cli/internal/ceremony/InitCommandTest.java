@@ -65,6 +65,12 @@ class InitCommandTest {
   }
 
   @Test
+  void onlyAnOptionMakesARingForOlderClients() throws Exception {
+    assertThat(init(WHOLE).v()).isEqualTo(3);
+    assertThat(init(WHOLE + " --force --older-clients").v()).isEqualTo(2);
+  }
+
+  @Test
   void asksForWhatTheOptionsLeaveOut() throws Exception {
     Path near = Files.copy(Path.of(ADA), folder.resolve("ada's \"card\".enrol"));
     Queue<String> answers =

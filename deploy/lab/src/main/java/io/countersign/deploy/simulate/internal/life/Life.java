@@ -120,7 +120,7 @@ public final class Life {
       }
       Threshold shape = SHAPES.get(random.nextInt(SHAPES.size()));
       boolean faulty = random.nextInt(4) != 0;
-      int version = random.nextBoolean() ? AccessPolicy.RECORD_VERSION : Versions.RECORDS;
+      int version = random.nextBoolean() ? AccessPolicy.RECORD_VERSION : Versions.PROOFS;
       if (random.nextBoolean()) {
         List<Event> rare = Stream.of(Event.values()).filter(event -> event.weight == 0).toList();
         events.set(1 + random.nextInt(EVENTS - 1), rare.get(random.nextInt(rare.size())));
