@@ -75,14 +75,19 @@ final class ProposalRules {
         isAddress(address),
         "the address of %s must be HOST:PORT, got '%s'"
             .formatted(party.name(), Name.printable(address)));
+    boolean succeeds =
+        party.role() == Role.DEVICE
+            && before.parties.values().stream()
+                .anyMatch(
+                    p -> p.role() == Role.DEVICE && !p.revoked() && p.address().equals(address));
     for (Ring.Party other : next.parties.values()) {
       boolean shared =
           !other.name().equals(party.name())
               && other.address().equalsIgnoreCase(address)
               && usesUdp(other) == usesUdp(party);
-      // Coordinators keep the address of a revoked node out of the cluster.
+      // Coordinators keep the address of a revoked node out of the cluster, unless it is handed on.
       require(
-          !shared || (other.revoked() && usesUdp(other)),
+          !shared || (other.revoked() && (usesUdp(other) || succeeds)),
           "%s would have the address of %s%s: choose another"
               .formatted(party.name(), other.revoked() ? "the revoked node " : "", other.name()));
     }

@@ -25,6 +25,21 @@ class AddressRulesTest extends PeopleRingFixture {
     assertThat(party("pulse").address()).isEqualTo("h:2");
   }
 
+  @Test
+  void theRecordThatRevokesADeviceMayHandItsAddressToOneOther() {
+    take(add("vault", Role.DEVICE, "h:1"));
+    refused("safe would have the address of vault", add("safe", Role.DEVICE, "h:1"));
+    refused("the revoked node vault", add("desk", Role.AGENTS, "h:1").revoke("vault"));
+    refused(
+        "would have the address of",
+        add("safe", Role.DEVICE, "h:1").put(newParty("chest", Role.DEVICE, "h:1")).revoke("vault"));
+
+    take(add("safe", Role.DEVICE, "h:1").revoke("vault"));
+    take(add("chest", Role.DEVICE, "h:1").revoke("safe"));
+
+    assertThat(party("chest").address()).isEqualTo("h:1");
+  }
+
   private RingChange add(String name, Role role, String address) {
     return change().put(newParty(name, role, address));
   }

@@ -78,10 +78,13 @@ public final class RingSetup extends Setup {
     return ring.inForce(Role.COORDINATOR).stream().anyMatch(p -> p.address().equals(there));
   }
 
-  /** Returns true if the address belongs to a revoked party. */
+  /** Returns true if the address belongs to a revoked party, and to no successor. */
   boolean isRevoked(Address address) {
     String there = address.getHost().orElse("") + ":" + address.getPort().orElse(0);
-    return ring.parties().stream()
-        .anyMatch(p -> p.revoked() && CLUSTERED.contains(p.role()) && p.address().equals(there));
+    List<Ring.Party> owners =
+        ring.parties().stream()
+            .filter(p -> CLUSTERED.contains(p.role()) && p.address().equals(there))
+            .toList();
+    return !owners.isEmpty() && owners.stream().allMatch(Ring.Party::revoked);
   }
 }

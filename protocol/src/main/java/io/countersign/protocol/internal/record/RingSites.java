@@ -39,9 +39,16 @@ public final class RingSites {
     return inForce(ring, site, SOURCE_SUFFIX, Role.HEARTBEAT);
   }
 
-  /** Returns a site's coordinator, unless it is revoked. */
+  /**
+   * Returns a site's coordinator, unless it is revoked. It keeps its name when a site is rebuilt.
+   */
   public static Optional<String> coordinator(Ring ring, String site) {
-    return inForce(ring, site, COORDINATOR_SUFFIX, Role.COORDINATOR);
+    Optional<String> address = ring.party(site).map(Ring.Party::address);
+    return ring.parties(Role.DEVICE).stream()
+        .filter(device -> address.equals(Optional.of(device.address())))
+        .flatMap(
+            device -> inForce(ring, device.name(), COORDINATOR_SUFFIX, Role.COORDINATOR).stream())
+        .findFirst();
   }
 
   /** Returns a site's coordinator if it has standbys, and so can be replaced with the site. */
