@@ -1,0 +1,130 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.record.RingSites;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The cure for nodes whose files are lost with no backup: new keys at the same addresses. */
+public final class Rebuilding {
+  private Rebuilding() {}
+
+  /** Returns true for an unrevoked node. A device must be that of a site with one host. */
+  public static boolean isPossible(Ring ring, Ring.Party node) {
+    return !node.revoked()
+        && node.role() != Role.REQUESTER
+        && (node.role() != Role.DEVICE
+            || (RingSites.isSite(ring, node.name())
+                && ring.messageServerOf(node.name()).isEmpty()));
+  }
+
+  /** Returns the name under which a device comes back. */
+  public static String successor(Ring ring, String device) {
+    return Replacement.freeName(device, ring, List.of());
+  }
+
+  public static boolean isOnlyCoordinator(Ring ring, String node) {
+    return ring.inForce(Role.COORDINATOR).stream()
+        .map(Ring.Party::name)
+        .toList()
+        .equals(List.of(node));
+  }
+
+  /** Returns true if two nodes share a machine. Two sites with the same host name do not. */
+  public static boolean areNeighbours(Ring ring, Ring.Party one, Ring.Party other) {
+    return host(one).equalsIgnoreCase(host(other))
+        && RingSites.names(ring).stream()
+                .map(site -> RingSites.nodes(ring, site))
+                .filter(nodes -> nodes.contains(one.name()) || nodes.contains(other.name()))
+                .count()
+            < 2;
+  }
+
+  private static String host(Ring.Party node) {
+    return node.address().replaceFirst(":[0-9]+$", "");
+  }
+
+  /**
+   * Returns the steps for a node and its lost neighbours; none if it cannot be rebuilt at a site.
+   */
+  public static List<Step> steps(Ring ring, String node) {
+    if (!Cures.isInstalled(ring, node) || !isPossible(ring, ring.party(node).orElseThrow())) {
+      return List.of();
+    }
+    Step begin =
+        rebuild(ring, node, List.of("--lost", node, "--fingerprint", ring.genesis().hex()));
+    return Stream.concat(
+            Stream.of(welcome(), begin), afterRequest(ring, node, List.of(node)).stream())
+        .toList();
+  }
+
+  /**
+   * Returns the steps that follow once a node's host has written its request.
+   *
+   * @param lost all the nodes in that request
+   */
+  public static List<Step> afterRequest(Ring ring, String node, List<String> lost) {
+    String request = node + ".rebuild";
+    boolean interim = lost.stream().anyMatch(one -> isOnlyCoordinator(ring, one));
+    List<Step> steps = new ArrayList<>();
+    if (interim) {
+      Step accept =
+          Step.run(
+              "node",
+              "install",
+              ring.name() + ".welcome",
+              "--interim-coordinator",
+              request,
+              "--words",
+              "WORDS");
+      otherMachines(ring, node).forEach(other -> steps.add(Cures.at(ring, other.name(), accept)));
+    }
+    steps.add(Step.run("node", "replace", request, "--words", "WORDS").administered());
+    if (!interim) { // Otherwise the host has the record from its own coordinator.
+      steps.add(welcome());
+    }
+    List<String> options = new ArrayList<>();
+    if (!interim && !among(ring, Role.COORDINATOR, lost).isEmpty()) {
+      options.addAll(List.of("--database-url", "URL", "--database-password-file", "FILE"));
+    }
+    if (!among(ring, Role.SATELLITE, lost).isEmpty()) {
+      options.addAll(List.of("--operators", "NAMES"));
+    }
+    steps.add(rebuild(ring, node, options));
+    for (String service : among(ring, Role.SERVICE, lost)) {
+      steps.add(
+          Cures.at(
+              ring,
+              service,
+              Step.run("service", "unseal", "--node", service)
+                  .approvedBy("the approvers of its unwrap key")));
+    }
+    return steps;
+  }
+
+  private static List<String> among(Ring ring, Role role, List<String> nodes) {
+    return ring.inForce(role).stream().map(Ring.Party::name).filter(nodes::contains).toList();
+  }
+
+  /** Returns one node of each other machine that takes part in signing. */
+  private static List<Ring.Party> otherMachines(Ring ring, String node) {
+    List<Ring.Party> found = new ArrayList<>(List.of(ring.party(node).orElseThrow()));
+    for (Ring.Party other : ring.parties()) {
+      if ((ring.isInCluster(other) || (other.role() == Role.DEVICE && !other.revoked()))
+          && found.stream().noneMatch(one -> areNeighbours(ring, one, other))) {
+        found.add(other);
+      }
+    }
+    return found.subList(1, found.size());
+  }
+
+  private static Step welcome() {
+    return Step.run("node", "welcome").at("administrator");
+  }
+
+  private static Step rebuild(Ring ring, String node, List<String> options) {
+    return Cures.at(ring, node, Cures.run("node rebuild " + ring.name() + ".welcome", options));
+  }
+}
