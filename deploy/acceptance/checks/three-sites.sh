@@ -109,8 +109,6 @@ if [ "${1:-}" = short ]; then
   cut_past_removal
   exit
 fi
-follow 'ring formats'
-change 'key refresh'
 units
 ! is_full || measure_distance 3
 reboot_fra

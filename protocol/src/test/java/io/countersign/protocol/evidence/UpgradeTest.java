@@ -3,8 +3,11 @@ package io.countersign.protocol.evidence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.internal.record.ProposedRecord;
+import io.countersign.protocol.internal.record.RecordName;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +21,34 @@ class UpgradeTest extends PeopleRingFixture {
 
     assertThat(ring.formatVersion()).isEqualTo(5);
     assertThatThrownBy(() -> people.upgrade(ring)).hasMessageContaining("it changes nothing");
+  }
+
+  @Test
+  void noOtherChangeCarriesAnUpgrade() {
+    propose(ring.configuration());
+
+    Configuration more = change().refresh(TestRing.MAIN).configuration(now);
+    assertThatThrownBy(() -> propose(more)).hasMessageContaining("does nothing else");
+  }
+
+  private void propose(Configuration next) {
+    Octets document = Octets.of(RecordDraft.of(ring, next, 5, 1 << 20).unsigned().octets());
+    SigningRequest request =
+        new SigningRequest(
+            SigningRequest.VERSION,
+            RingRecord.SWA,
+            Purposes.ADMIN,
+            AdminDocument.ALGORITHM.label(),
+            SigningRequest.MODE_ANY,
+            document.sha256().hex(),
+            document.length(),
+            RecordName.ordinary(ring),
+            SigningRequest.FORM_CONTENT,
+            TestRing.REQUESTER,
+            now.getEpochSecond(),
+            now.getEpochSecond() + 60,
+            "ab".repeat(16));
+    ProposedRecord.check(request, document, ring, now, /* asIssued= */ false);
   }
 
   @Test

@@ -39,6 +39,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings) {
     findings.addAll(IssuerFindings.of(facts.issuers()));
     findings.addAll(BackupFindings.of(ring, shares));
 
+    UpgradeFindings.of(ring).ifPresent(findings::add);
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
     return new Assessment(shares.map(Shares::margins).orElse(List.of()), findings);
   }

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.internal.change.LocalChange;
 import io.countersign.protocol.evidence.internal.change.PinnedKeys;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.PublicKey;
@@ -90,6 +91,7 @@ public final class ProposedRecord {
     }
     Configuration next = AdminDocument.proposedConfiguration(document.toByteArray(), ring);
     check(next, ring, now, asIssued);
+    requireBareUpgrade(document.toByteArray(), next, ring);
     require(
         !Renewal.isDeclared(request) || Renewal.resumes(request) || Renewal.onlyRenews(ring, next),
         CHANGE,
@@ -101,6 +103,19 @@ public final class ProposedRecord {
     if (objection.isPresent()) {
       throw new EvidenceException(
           CHANGE, "the request is named as a local change, but " + objection.get());
+    }
+  }
+
+  /** Keeps an upgrade out of renewals, local changes and parts, where it would go unapproved. */
+  private static void requireBareUpgrade(byte[] document, Configuration next, Ring ring) {
+    if (Feature.DIRECT_UPGRADE.begins(
+        ring.formatVersion(), AdminDocument.proposedVersion(document, ring))) {
+      require(
+          next.hasSameContent(ring.configuration())
+              && next.record().issued() == ring.record().issued()
+              && AdminDocument.part(document, ring).isEmpty(),
+          CHANGE,
+          "a record that upgrades the ring does nothing else: run 'countersign ring upgrade' first");
     }
   }
 

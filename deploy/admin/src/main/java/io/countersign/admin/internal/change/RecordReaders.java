@@ -8,6 +8,7 @@ import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
@@ -153,7 +154,8 @@ public final class RecordReaders {
     if (!unknown.isEmpty()) {
       text.append(" It is not known whether these nodes can read them: ")
           .append(String.join(", ", unknown))
-          .append(". Upgrade and start them. For a node that is gone for good, or an upgraded")
+          .append(
+              ". Start them, and upgrade any of an earlier release. For a node that is gone for good, or an upgraded")
           .append(" heartbeat source, satellite or service on another machine, run")
           .append(" 'countersign ring formats --confirm NAME' first.");
     }
@@ -169,6 +171,22 @@ public final class RecordReaders {
     PrivateFiles.folder(confirmations.resolveSibling(""));
     PrivateFiles.replace(
         confirmations, new String(Json.write(new Confirmed(1, all)), StandardCharsets.UTF_8));
+  }
+
+  /** Like {@link #confirm(Collection)}, but refuses a name that is no node of the ring. */
+  public void confirm(Ring ring, List<String> names) throws IOException {
+    List<String> nodes = nodes(ring.record()).stream().map(RingRecord.PartyEntry::name).toList();
+    for (String name : names) {
+      if (!nodes.contains(name)) {
+        throw new AdminException(
+            Reason.LOCAL,
+            "ring %s has no node '%s'; its nodes are %s"
+                .formatted(ring.name(), Name.printable(name), String.join(", ", nodes)));
+      }
+    }
+    if (!names.isEmpty()) {
+      confirm(names);
+    }
   }
 
   private Map<String, Integer> confirmed() throws IOException {

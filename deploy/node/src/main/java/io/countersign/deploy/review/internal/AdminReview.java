@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.change.LocalChange;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -72,14 +73,20 @@ final class AdminReview {
               + " which devices sign no other. Expired cards count.");
     }
     String whole = part.isPresent() ? ", the last part of a longer change; all of it is shown" : "";
-    List<Change> changes = changes(Headline.RING_CHANGE, ring, after, page);
+    List<Change> changes =
+        changes(
+            Headline.RING_CHANGE, ring, after, AdminDocument.proposedVersion(bytes, ring), page);
     return page.finish("record", title + whole, changes);
   }
 
   private static Review consent(Ring ring, SigningRequest request, byte[] bytes, Page page) {
     OwnerConsent consent = OwnerConsent.read(bytes, ring);
     consent.reasons().forEach(reason -> page.note("Needs your consent: " + reason));
-    List<Change> changes = changes("Owners' consent", ring, consent.configuration(), page);
+    int version =
+        consent.configuration().hasSameContent(ring.configuration())
+            ? Feature.DIRECT_UPGRADE.version()
+            : ring.formatVersion();
+    List<Change> changes = changes("Owners' consent", ring, consent.configuration(), version, page);
     return page.finish(
         "consent",
         "the consent of the owners of key " + request.key() + " to this change",
@@ -110,12 +117,16 @@ final class AdminReview {
   }
 
   /** Returns the changes, and puts their headline and what gets worse on the page. */
-  private static List<Change> changes(String kind, Ring ring, Configuration after, Page page) {
+  private static List<Change> changes(
+      String kind, Ring ring, Configuration after, int version, Page page) {
     Configuration before = ring.configuration();
     List<Loss> losses = Losses.of(ring, after);
     losses.forEach(loss -> page.warn(loss.text()));
     SoleSigners.lines(before, after).forEach(page::note);
-    List<Change> changes = ConfigurationDiff.between(before, after).changes();
+    List<Change> changes =
+        ConfigurationDiff.between(before, after)
+            .withVersion(ring.formatVersion(), version)
+            .changes();
     page.headline(kind, ChangeSentence.of(before, after, changes, losses));
     return changes;
   }

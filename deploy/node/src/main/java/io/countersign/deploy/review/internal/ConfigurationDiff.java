@@ -1,6 +1,8 @@
 package io.countersign.deploy.review.internal;
 
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -40,6 +42,24 @@ public record ConfigurationDiff(List<Change> changes) {
     changes.addAll(CustodyNotes.between(before, after));
     changes.addAll(ServiceNotes.between(before, after));
     return new ConfigurationDiff(RepeatedChanges.merged(changes));
+  }
+
+  /** Puts an upgrade first, if a record of version {@code to} is one. */
+  public ConfigurationDiff withVersion(int from, int to) {
+    if (!Feature.DIRECT_UPGRADE.begins(from, to)) {
+      return this;
+    }
+    List<String> effects = new ArrayList<>();
+    effects.add("an administrator's card can propose a change");
+    effects.add("before a removal, those who remain must show that they suffice");
+    if (from < Versions.PROOFS) {
+      effects.add("a refresh outdates stolen copies of devices");
+      effects.add("a person can request in the console as any requester that is linked to them");
+    }
+    String text = "upgrade the ring for good, so that releases before 0.5.0 cannot use it";
+    List<Change> all = new ArrayList<>(changes);
+    all.add(0, new Change("change", "ring", List.of(), text, effects));
+    return new ConfigurationDiff(all);
   }
 
   /** Returns the changes as lines of text; none if the configurations say the same. */

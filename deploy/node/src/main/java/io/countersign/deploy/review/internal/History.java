@@ -24,21 +24,24 @@ public final class History {
    */
   public History(String first, Octets pin) {
     ring = Ring.pinned(first, pin);
-    note(ring.configuration());
+    note(ring);
   }
 
   /**
    * @throws io.countersign.protocol.evidence.EvidenceException if the text is not the next record
    */
   public void add(String text) {
-    Configuration before = ring.configuration();
+    Ring before = ring.snapshot();
     ring.take(ring.next(text));
     note(before);
   }
 
-  private void note(Configuration before) {
+  private void note(Ring before) {
     Configuration after = ring.configuration();
-    List<Change> changes = ConfigurationDiff.between(before, after).changes();
+    List<Change> changes =
+        ConfigurationDiff.between(before.configuration(), after)
+            .withVersion(before.formatVersion(), ring.formatVersion())
+            .changes();
     entries.add(new Entry(entries.size(), after.record().issued(), ring.hash().hex(), changes));
   }
 

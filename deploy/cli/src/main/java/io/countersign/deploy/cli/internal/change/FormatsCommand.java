@@ -3,14 +3,11 @@ package io.countersign.deploy.cli.internal.change;
 import io.countersign.admin.internal.change.RecordReaders;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,26 +47,10 @@ public final class FormatsCommand implements Callable<Integer> {
       RecordSync.fetch(session);
       Ring ring = session.ring();
       RecordReaders readers = RecordReaders.of(session, folder);
-      if (!confirm.isEmpty()) {
-        requireNodes(ring);
-        readers.confirm(confirm);
-      }
+      readers.confirm(ring, confirm);
       show(ring, readers.survey(ring.record()));
     }
     return ExitCode.DONE.code();
-  }
-
-  private void requireNodes(Ring ring) {
-    List<String> nodes =
-        RecordReaders.nodes(ring.record()).stream().map(RingRecord.PartyEntry::name).toList();
-    for (String name : confirm) {
-      if (!nodes.contains(name)) {
-        throw new CommandFailure(
-            ExitCode.LOCAL,
-            "ring %s has no node '%s'; its nodes are %s"
-                .formatted(ring.name(), Name.printable(name), String.join(", ", nodes)));
-      }
-    }
   }
 
   private void show(Ring ring, Map<String, RecordReaders.Reader> nodes) {

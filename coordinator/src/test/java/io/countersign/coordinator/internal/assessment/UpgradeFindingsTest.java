@@ -1,0 +1,44 @@
+package io.countersign.coordinator.internal.assessment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord.PartyEntry;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import org.junit.jupiter.api.Test;
+
+class UpgradeFindingsTest {
+  @Test
+  void advisesARingOnSeveralMachinesUntilItIsUpgraded() {
+    TestRing made = TestRing.of(2, 3);
+    TestPeople people = new TestPeople(made);
+    Ring ring = made.freshRing();
+    assertThat(UpgradeFindings.of(ring)).isEmpty();
+
+    PartyEntry was =
+        ring.record().parties().stream()
+            .filter(party -> party.name().equals("device-1"))
+            .findFirst()
+            .orElseThrow();
+    people.take(
+        ring,
+        RingChange.of(ring)
+            .put(
+                new PartyEntry(
+                    was.name(),
+                    was.role(),
+                    "fra.example:7100",
+                    was.identity(),
+                    was.agreement(),
+                    was.tls(),
+                    "",
+                    false)));
+    assertThat(UpgradeFindings.of(ring).orElseThrow().sentence())
+        .contains("stolen disk", "countersign ring upgrade");
+
+    people.upgrade(ring);
+    assertThat(UpgradeFindings.of(ring)).isEmpty();
+  }
+}

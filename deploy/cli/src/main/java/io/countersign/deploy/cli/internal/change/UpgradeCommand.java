@@ -1,0 +1,42 @@
+package io.countersign.deploy.cli.internal.change;
+
+import io.countersign.admin.internal.change.RecordReaders;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.change.RingUpgrade;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code countersign ring upgrade}: moves a ring to the latest version of records. */
+@Command(
+    name = "upgrade",
+    description = {
+      "Give an older ring the protections of a new one.",
+      "Upgrade the software of all nodes and clients first: releases before 0.5.0 cannot use the"
+          + " ring afterwards. Keys and shares stay. See docs/operate/upgrading.md.",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+public final class UpgradeCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
+
+  @Option(
+      names = "--confirm",
+      paramLabel = "NODE",
+      split = ",",
+      description = "State that a node which reports to no coordinator has been upgraded.")
+  private List<String> confirm = List.of();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (RingUpdater updater = change.open(options)) {
+      RecordReaders.of(updater.session(), updater.folder()).confirm(updater.ring(), confirm);
+      return options.report(RingUpgrade.apply(updater));
+    }
+  }
+}
