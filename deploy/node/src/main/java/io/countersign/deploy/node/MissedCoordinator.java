@@ -1,6 +1,7 @@
 package io.countersign.deploy.node;
 
 import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects that a node has missed the record that moved or replaced all coordinators it knows. None
  * can reach it any more, so the record comes as a file, which a node applies only when it starts.
- * Not thread-safe.
+ * The same holds for an interim coordinator. Not thread-safe.
  */
 final class MissedCoordinator {
   /** Checks for which the former coordinator may still deliver the record, and spare a restart. */
@@ -27,6 +28,8 @@ final class MissedCoordinator {
 
   private final Ring ring;
   private final RecordFolder records;
+  private final Path interimFile;
+  private long interimSeen;
   private int checksBehind;
 
   /** Naming an absent record's file takes dozens of look-ups, so it is done once for a record. */
@@ -37,6 +40,7 @@ final class MissedCoordinator {
   MissedCoordinator(Ring ring, RecordFolder records) {
     this.ring = ring;
     this.records = records;
+    this.interimFile = new RecordFiles(records.file(0)).interimFile();
     this.named = ring.sequence() + 1;
     this.nextFile = records.file(named);
   }
@@ -49,16 +53,23 @@ final class MissedCoordinator {
       nextFile = records.file(next);
     }
     checksBehind = Files.exists(nextFile) ? checksBehind + 1 : 0;
-    if (checksBehind < MAX_MISSES) {
+    long written = interimFile.toFile().lastModified();
+    if (checksBehind < MAX_MISSES && written == interimSeen) {
       return Optional.empty();
     }
     checksBehind = 0;
+    interimSeen = written;
     Ring stored = ring.snapshot();
     try {
       records.obey(stored);
     } catch (IOException | EvidenceException e) {
       LOG.warn("this node could not start again; remove the file: {}", Causes.of(e));
       return Optional.empty();
+    }
+    if (stored.interimCoordinator().isPresent()
+        && !coordinators(stored).equals(coordinators(ring))) {
+      return Optional.of(
+          "its operator has accepted an interim coordinator, which it uses from its next start");
     }
     return Collections.disjoint(coordinators(ring), coordinators(stored))
         ? Optional.of(

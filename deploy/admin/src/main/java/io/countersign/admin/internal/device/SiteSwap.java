@@ -79,6 +79,11 @@ record SiteSwap(Ring ring, List<NewDevice> joining, Optional<String> replaced) {
 
   private Optional<String> swapCoordinator(RingChange change) {
     String site = joining.get(0).name();
+    String address = joining.get(0).parties().get(0).address();
+    if (coming(Role.COORDINATOR).isEmpty()
+        && replaced.flatMap(ring::party).filter(old -> old.address().equals(address)).isPresent()) {
+      return Optional.empty(); // The host stays, and so does its coordinator.
+    }
     boolean comes = !coming(Role.COORDINATOR).isEmpty();
     if (comes && ring.inForce(Role.COORDINATOR).size() == 1) {
       throw Names.refused(

@@ -172,7 +172,7 @@ public record NodeSettings(
     }
   }
 
-  static void putHeldKeys(ConfigFile config, Endpoint listen) {
+  public static void putHeldKeys(ConfigFile config, Endpoint listen) {
     String at = "{ " + ConfigFile.fields(listen) + " }";
     if (config.has("held-keys")) {
       config.set("held-keys.listen", at);

@@ -7,6 +7,7 @@ import io.countersign.admin.internal.host.NodeSettings;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.admin.internal.party.Newcomer;
+import io.countersign.admin.internal.party.RebuildRequest;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.InterimCoordinator;
 import io.countersign.protocol.evidence.Name;
@@ -55,24 +56,59 @@ public record Installation(
    */
   public Result applyWithInterim(Path joinRequest, String words, Path home, Listener listener)
       throws IOException {
-    JoinRequest request = JoinRequest.read(joinRequest);
+    Welcome welcome = trusted(home, listener);
+    Optional<RebuildRequest> host =
+        RebuildRequest.isIn(joinRequest)
+            ? Optional.of(RebuildRequest.read(joinRequest, welcome.ring()))
+            : Optional.empty();
+    JoinRequest request =
+        host.isEmpty()
+            ? JoinRequest.read(joinRequest)
+            : host.get()
+                .node(Role.COORDINATOR)
+                .orElseThrow(
+                    () ->
+                        new AdminException(
+                            Reason.LOCAL,
+                            joinRequest + " has no coordinator, so this machine needs no command"));
     if (words.isEmpty()) {
       throw new AdminException(
           Reason.LOCAL,
           "an interim coordinator sees every request: add --words, as its maker reads them to you");
     }
     new WordsCheck(List.of(words), claim -> false)
-        .confirm(List.of(new WordsCheck.Claim(request.name(), request.words(), false)), listener);
+        .confirm(
+            List.of(
+                new WordsCheck.Claim(
+                    request.name(),
+                    host.map(RebuildRequest::words).orElseGet(request::words),
+                    false)),
+            listener);
+    return applyWithInterim(welcome, request, home, listener);
+  }
+
+  /** Returns the file's content, once it is known to be the ring's, with what this machine adds. */
+  public Welcome trusted(Path home, Listener listener) throws IOException {
+    Welcome welcome = Welcome.read(file);
+    Ring ring = welcome.ring();
+    requireTrusted(
+        ring, new Installer(RingHome.requireOwn(home), welcome, ring, listener).knownFingerprint());
+    return welcome.continuedBy(RingFolder.of(home, ring.name()));
+  }
+
+  /** Applies the file's content with an interim coordinator that the operator has confirmed. */
+  public Result applyWithInterim(Welcome content, JoinRequest request, Path home, Listener listener)
+      throws IOException {
     Map<String, String> all = new LinkedHashMap<>(apis);
     all.putIfAbsent(request.name(), request.api());
-    Welcome welcome = Welcome.read(file).withApis(all);
+    Welcome welcome = content.withApis(all);
     Ring ring = welcome.ring();
     ring.accept(InterimCoordinator.of(ring, request.party()));
     return new Installation(file, fingerprint, all, settings).apply(welcome, ring, home, listener);
   }
 
-  private Result apply(Welcome welcome, Ring ring, Path home, Listener listener)
-      throws IOException {
+  /** Applies the file's content, whose records lead to this ring. */
+  public Result apply(Welcome welcome, Ring ring, Path home, Listener listener) throws IOException {
     Installer installer = new Installer(RingHome.requireOwn(home), welcome, ring, listener);
     Optional<Octets> known = installer.knownFingerprint();
     requireTrusted(ring, known);

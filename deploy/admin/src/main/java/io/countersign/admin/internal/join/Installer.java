@@ -181,6 +181,12 @@ public final class Installer {
               .anyMatch(site -> RingSites.nodes(ring, site).contains(party.name()))) {
         Binding.applyTo(config);
       }
+      if (!config.has("held-keys")) {
+        ring.policy()
+            .delegations()
+            .address(party.name())
+            .ifPresent(at -> NodeSettings.putHeldKeys(config, Endpoint.parse(at)));
+      }
       new MachineCards(newcomer.keys()).applyTo(config, ring.agentsAt(party.name()));
       config.save();
       if (role == Role.DEVICE) {
@@ -213,6 +219,7 @@ public final class Installer {
    * @return the names of the parties whose files changed
    */
   public List<String> updateParties(Map<String, String> apis) throws IOException {
+    new ServiceGuards(folder).keep(ring, welcome.guards());
     List<String> updated = new ArrayList<>();
     for (NodeConfig node : RingHome.nodes(folder, listener)) {
       if (inform(node.recordFile())) {

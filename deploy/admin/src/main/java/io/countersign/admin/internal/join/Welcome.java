@@ -2,6 +2,7 @@ package io.countersign.admin.internal.join;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.admin.internal.party.MailedFile;
@@ -19,6 +20,7 @@ import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,8 +59,26 @@ public record Welcome(
     }
     Map<String, String> apis = new LinkedHashMap<>();
     session.config().coordinators().forEach(one -> apis.put(one.name(), one.api().toString()));
+    return new Welcome(VERSION, TYPE, records, apis, guardsAt(folder, session.listener()));
+  }
+
+  /** Returns a copy with the later records and the addresses that this machine's nodes have. */
+  public Welcome continuedBy(RingFolder folder) throws IOException {
+    List<String> all = new ArrayList<>(records);
+    Octets genesis = ring().genesis();
+    for (NodeConfig node : RingHome.nodes(folder, Listener.SILENT)) {
+      RecordFiles files = new RecordFiles(node.recordFile());
+      while (node.recordPin().equals(genesis) && Files.exists(files.file(all.size()))) {
+        all.add(files.text(all.size()).orElseThrow());
+      }
+    }
+    return new Welcome(v, type, all, apis, guardsAt(folder, Listener.SILENT)).withGuards(guards);
+  }
+
+  private static Map<String, String> guardsAt(RingFolder folder, Listener listener)
+      throws IOException {
     Map<String, String> guards = new TreeMap<>();
-    for (NodeConfig node : RingHome.nodes(folder, session.listener())) {
+    for (NodeConfig node : RingHome.nodes(folder, listener)) {
       if (node.part() instanceof NodeConfig.HeartbeatPart source) {
         source
             .targets()
@@ -77,7 +97,8 @@ public record Welcome(
                 at -> guards.putIfAbsent(node.node(), node.listen().host() + ":" + at.port()));
       }
     }
-    return new Welcome(VERSION, TYPE, records, apis, guards);
+    new ServiceGuards(folder).read().forEach(guards::putIfAbsent);
+    return guards;
   }
 
   /** Returns a copy with further or other API addresses. */

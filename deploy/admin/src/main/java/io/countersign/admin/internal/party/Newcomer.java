@@ -44,7 +44,7 @@ public record Newcomer(Path path) {
   }
 
   /** Returns the directory that holds all newcomers of a home. */
-  static Path folderIn(Path home) {
+  public static Path folderIn(Path home) {
     return home.resolve("joining");
   }
 

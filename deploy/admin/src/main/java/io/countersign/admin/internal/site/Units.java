@@ -52,6 +52,17 @@ public final class Units {
     listener.progress("running, and enabled at boot: " + String.join(", ", nodes));
   }
 
+  /** Stops and disables replaced nodes, as root, if systemd runs this machine. */
+  public static void retire(List<String> nodes, Listener listener)
+      throws IOException, InterruptedException {
+    for (String node : areAvailable() ? nodes : List.<String>of()) {
+      if (!succeeds(List.of("systemctl", "disable", "--quiet", "--now", unit(node)), listener)) {
+        listener.progress("warning: disable " + unit(node) + " yourself");
+      }
+      boolean unused = succeeds(List.of("systemctl", "reset-failed", unit(node)), Listener.SILENT);
+    }
+  }
+
   private static boolean succeeds(List<String> command, Listener listener)
       throws IOException, InterruptedException {
     return PipedProcess.run(

@@ -91,7 +91,7 @@ public final class RecordFiles {
   }
 
   /** It is not signed, so it belongs with the party's configuration. */
-  private Path interimFile() {
+  public Path interimFile() {
     return first.resolveSibling("interim-coordinator");
   }
 

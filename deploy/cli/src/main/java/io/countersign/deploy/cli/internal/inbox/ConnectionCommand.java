@@ -63,10 +63,7 @@ public final class ConnectionCommand implements Callable<Integer> {
         throw new CommandFailure(
             ExitCode.LOCAL, "client.conf names no coordinator that is in force: add one there");
       }
-      String sameRing = "record-0 = \"" + file.genesis().hex() + "\"";
-      target.write(
-          Octets.of(file.text().getBytes(StandardCharsets.UTF_8)),
-          old -> new String(old.toByteArray(), StandardCharsets.UTF_8).contains(sameRing));
+      write(file, target);
       report(file, target);
       if (session.ring().formatVersion() < AccessPolicy.RECORD_VERSION) {
         Console.say(
@@ -74,6 +71,14 @@ public final class ConnectionCommand implements Callable<Integer> {
       }
     }
     return ExitCode.DONE.code();
+  }
+
+  /** Writes a connection file, which may replace one of the same ring. */
+  public static void write(ConnectionFile file, OutputFile target) throws InterruptedException {
+    String sameRing = "record-0 = \"" + file.genesis().hex() + "\"";
+    target.write(
+        Octets.of(file.text().getBytes(StandardCharsets.UTF_8)),
+        old -> new String(old.toByteArray(), StandardCharsets.UTF_8).contains(sameRing));
   }
 
   private void report(ConnectionFile file, OutputFile target) {

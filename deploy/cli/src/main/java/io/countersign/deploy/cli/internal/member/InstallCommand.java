@@ -96,7 +96,11 @@ public final class InstallCommand implements Callable<Integer> {
                     ? "try it: countersign status --ring " + ring.name()
                     : "start it: systemctl enable --now countersign@%s, or countersign node run --conf %s/node.conf"
                         .formatted(name, place)));
-    if (!updated.isEmpty()) {
+    if (!updated.isEmpty() && ring.interimCoordinator().isPresent()) {
+      Console.say(
+          "these accept the interim coordinator: %s. Nodes that need a restart exit with 75 for it; restart those of release 0.4.0 or earlier yourself"
+              .formatted(String.join(", ", updated)));
+    } else if (!updated.isEmpty()) {
       Console.say(
           "updated to record %s: %s. Restart the nodes among them, except heartbeat sources and satellites"
               .formatted(ring.sequence(), String.join(", ", updated)));

@@ -1,10 +1,19 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.device.RebuildOrder;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.member.NodeReplacement;
+import io.countersign.admin.internal.party.RebuildRequest;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.inbox.ConnectionCommand;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,6 +28,7 @@ import picocli.CommandLine.Parameters;
       "Use it when its keys are lost, stolen or old. The join request comes from 'countersign node"
           + " new' with the same name and role. The former keys stop working at once. For a"
           + " device, use 'countersign device replace'.",
+      "With the file of 'countersign node rebuild', one record replaces all that a host has lost.",
       "Example: countersign node replace agents-1.join",
       ChangeOptions.EXITS
     },
@@ -40,10 +50,39 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (!handover.isLocal() && RebuildRequest.isIn(Path.of(file))) {
+      return rebuild();
+    }
     try (RingUpdater updater = change.open(options)) {
       return options.report(
           new NodeReplacement(file, settings.settings(), force)
               .apply(updater, options.home(), handover.settings(options)));
+    }
+  }
+
+  private int rebuild() throws IOException, InterruptedException {
+    RebuildOrder order =
+        RebuildOrder.confirm(
+            Path.of(file),
+            handover.settings(options).words(),
+            options.home(),
+            options.existing(),
+            Console::say);
+    try (RingUpdater updater = change.open(options)) {
+      Ring ring = updater.ring();
+      if (ring.interimCoordinator().isPresent()) {
+        OutputFile target =
+            OutputFile.of(
+                OutputFile.derived(ring.name() + ".connection"),
+                OutputFile.Existing.KEEP,
+                List.of());
+        ConnectionCommand.write(
+            ConnectionFile.of(ring, updater.session().config().coordinators()), target);
+        Console.say(
+            "Give the new %s to those who approve, in a way that they trust. Their old one works again after this change"
+                .formatted(target));
+      }
+      return options.report(order.apply(updater));
     }
   }
 }

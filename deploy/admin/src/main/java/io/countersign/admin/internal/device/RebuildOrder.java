@@ -1,0 +1,242 @@
+package io.countersign.admin.internal.device;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.join.Installer;
+import io.countersign.admin.internal.join.Welcome;
+import io.countersign.admin.internal.join.WordsCheck;
+import io.countersign.admin.internal.party.JoinRequest;
+import io.countersign.admin.internal.party.PartyChanges;
+import io.countersign.admin.internal.party.RebuildRequest;
+import io.countersign.admin.internal.policy.Names;
+import io.countersign.admin.internal.session.RecordSync;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Deadline;
+import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.Rebuilding;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Delegations;
+import io.countersign.protocol.evidence.InterimCoordinator;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.record.RingSites;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The administrator's part in rebuilding a host: one record for all its lost nodes. */
+public final class RebuildOrder {
+  /** Nodes restart to accept an interim coordinator, and then form a cluster. */
+  private static final Duration RETURN = Duration.ofMinutes(2);
+
+  private static final Duration POLL = Duration.ofMillis(500);
+
+  private final RebuildRequest request;
+
+  private RebuildOrder(RebuildRequest request) {
+    this.request = request;
+  }
+
+  /**
+   * Reads a request and has its words confirmed. If it brings the only coordinator, the requesters
+   * in this home accept that one as an interim coordinator.
+   */
+  public static RebuildOrder confirm(
+      Path file, WordsCheck words, Path home, RingFolder folder, Listener listener)
+      throws IOException, InterruptedException {
+    try (Session session = Session.uncached(folder, listener)) {
+      boolean served = isServed(session);
+      Ring ring = session.ring();
+      RebuildRequest request = RebuildRequest.read(file, ring);
+      words.confirm(
+          List.of(
+              new WordsCheck.Claim(
+                  request.nodes().get(0).name(), request.words(), request.isListed(ring))),
+          listener);
+      Optional<JoinRequest> interim =
+          request
+              .node(Role.COORDINATOR)
+              .filter(
+                  one ->
+                      Rebuilding.isOnlyCoordinator(ring, one.name())
+                          && !PartyChanges.isListed(ring, one))
+              .filter(
+                  one ->
+                      ring.interimCoordinator()
+                          .filter(known -> known.party().equals(one.party()))
+                          .isEmpty());
+      if (interim.isPresent()) {
+        if (served) {
+          throw notLost(interim.get().name());
+        }
+        Welcome welcome = Welcome.of(session, folder);
+        ring.accept(InterimCoordinator.of(ring, interim.get().party()));
+        new Installer(home, welcome, ring, listener).updateParties(Map.of());
+      }
+      return new RebuildOrder(request);
+    }
+  }
+
+  private static boolean isServed(Session session) throws IOException, InterruptedException {
+    try {
+      RecordSync.fetch(session);
+      return true;
+    } catch (ApiException unreachable) {
+      return false;
+    }
+  }
+
+  private static AdminException notLost(String node) {
+    return Names.refused(
+        node
+            + " answers, so it is not lost, and nothing was changed: get the newest request from its host");
+  }
+
+  /** Has the record signed. The ring reshares by itself once a new device runs. */
+  public ChangeResult apply(RingUpdater updater) throws IOException, InterruptedException {
+    Ring ring = updater.ring();
+    Order order = new Order(ring, HolderSettings.DEFAULT);
+    List<String> warnings = new ArrayList<>();
+    if (!request.isListed(ring)) {
+      Optional<String> old = request.node(Role.DEVICE).map(device -> predecessor(ring, device));
+      List<String> up = awaitDevices(updater, old);
+      if (old.filter(up::contains).isPresent()) {
+        throw notLost(old.orElseThrow());
+      }
+      List<JoinRequest> others = new ArrayList<>(request.nodes());
+      if (old.isPresent()) {
+        JoinRequest device = request.node(Role.DEVICE).orElseThrow();
+        List<JoinRequest> site =
+            Stream.concat(
+                    Stream.of(device),
+                    others.stream()
+                        .filter(
+                            one ->
+                                one.role() == Role.HEARTBEAT
+                                    && one.name().equals(device.name() + RingSites.SOURCE_SUFFIX)))
+                .toList();
+        others.removeAll(site);
+        warnings.addAll(replaceSite(ring, order, old.get(), site));
+      }
+      others.forEach(node -> warnings.addAll(giveKeys(ring, order.change(), node)));
+    }
+    return updater.apply(
+        current -> order.change(),
+        warnings,
+        "it lists the new keys of %s, which 'countersign node rebuild' installs on their host"
+            .formatted(Names.listed(request.nodes().stream().map(JoinRequest::name).toList())));
+  }
+
+  private static String predecessor(Ring ring, JoinRequest device) {
+    return ring.inForce(Role.DEVICE).stream()
+        .filter(old -> old.address().equals(device.party().address()))
+        .map(Ring.Party::name)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                Names.refused(
+                    "the ring has no device at %s: repeat 'countersign node rebuild' there with a new welcome file"
+                        .formatted(device.party().address())));
+  }
+
+  private static List<String> replaceSite(
+      Ring ring, Order order, String old, List<JoinRequest> site) {
+    site.forEach(node -> PartyChanges.requireUnused(ring, node.name()));
+    Order.dependsOn(ring, List.of(old))
+        .ifPresent(
+            key -> {
+              throw Names.refused(
+                  "without %s, key %s has too few devices to deal new shares: restore a backup of it"
+                      .formatted(old, key.name()));
+            });
+    JoinRequest device = site.get(0);
+    return order
+        .register(
+            new NewDevice(
+                device.name(),
+                site.stream().map(JoinRequest::party).toList(),
+                device.api(),
+                List.of(),
+                List.of()),
+            old)
+        .replace(old, device.name())
+        .retire(List.of(old), List.of(old))
+        .swapSites(Optional.of(old));
+  }
+
+  /**
+   * Gives a node its new keys, and returns warnings. The cards that it held end with the old ones.
+   */
+  private static List<String> giveKeys(Ring ring, RingChange change, JoinRequest node) {
+    RingRecord.PartyEntry old = PartyChanges.replaceable(ring, node.name());
+    if (node.role() == Role.REQUESTER || !old.address().equals(node.party().address())) {
+      throw Names.refused(
+          node.name()
+              + " is no node at that address: repeat 'countersign node rebuild' with a new welcome file");
+    }
+    change.put(node.party());
+    List<String> warnings = new ArrayList<>();
+    for (Delegations.Held held : ring.policy().delegations().held()) {
+      if (held.nodes().contains(node.name())
+          && ring.agent(held.name()).filter(one -> !one.revoked()).isPresent()) {
+        change.revoke(held.name());
+        warnings.add(
+            "%s is revoked, because %s held the card. To keep the name, run 'countersign member replace-card' first."
+                .formatted(held.name(), node.name()));
+      }
+    }
+    ring.agentsAt(node.name()).stream()
+        .filter(one -> !one.revoked())
+        .forEach(
+            machine ->
+                warnings.add(
+                    "The machine %s needs a new card: 'countersign member replace-card'."
+                        .formatted(machine.name())));
+    if (node.role() == Role.SATELLITE) {
+      warnings.add("A satellite that has lost its log has every device switched on.");
+    }
+    return warnings;
+  }
+
+  /**
+   * Returns the devices that answer, once the others have had time to find an interim coordinator.
+   */
+  private static List<String> awaitDevices(RingUpdater updater, Optional<String> lost)
+      throws InterruptedException {
+    Ring ring = updater.ring();
+    Deadline deadline =
+        Deadline.after(ring.interimCoordinator().isPresent() ? RETURN : Duration.ZERO);
+    List<String> said = List.of();
+    while (true) {
+      List<String> up =
+          updater.session().api().status().devices().stream()
+              .filter(one -> !one.state().equals("down"))
+              .map(StatusView.DeviceView::name)
+              .toList();
+      List<String> awaited =
+          Order.devices(ring, ring.swa()).stream()
+              .filter(one -> !up.contains(one) && !lost.equals(Optional.of(one)))
+              .toList();
+      if (awaited.isEmpty() || deadline.hasPassed()) {
+        return up;
+      }
+      if (!awaited.equals(said)) {
+        updater.progress(
+            "waiting for %s, whose operators run 'countersign node install --interim-coordinator'"
+                .formatted(Names.listed(awaited)));
+        said = awaited;
+      }
+      deadline.pause(POLL);
+    }
+  }
+}
