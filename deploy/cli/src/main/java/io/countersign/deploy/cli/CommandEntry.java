@@ -12,6 +12,9 @@ import java.util.Optional;
 final class CommandEntry implements Tools.Commands {
   @Override
   public int run(String... arguments) {
+    if (RootLine.isPossible()) {
+      return CountersignCommand.run(arguments);
+    }
     List<String> line = List.of(arguments);
     Optional<PlainCommand> plain = PlainLine.parse(line);
     if (plain.isPresent()) {

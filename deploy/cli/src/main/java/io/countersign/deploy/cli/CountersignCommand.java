@@ -5,6 +5,7 @@ import io.countersign.deploy.cli.internal.terminal.Arguments;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -51,7 +52,9 @@ public final class CountersignCommand implements Runnable {
         .setExecutionStrategy(
             parsed -> {
               Arguments.normalize(parsed);
-              return new CommandLine.RunLast().execute(parsed);
+              Optional<Integer> exit =
+                  RootLine.isPossible() ? new RootLine(parsed).run() : Optional.empty();
+              return exit.orElseGet(() -> new CommandLine.RunLast().execute(parsed));
             })
         .setExecutionExceptionHandler(failing)
         .setParameterExceptionHandler(failing);

@@ -52,8 +52,8 @@ public record RingHome(Path home, String ring, Listener listener) {
               + home()
               + (home.equals(packaged.home()) || !Files.isDirectory(packaged.home())
                   ? ": "
-                  : ". For the nodes of the Debian package, run the command with sudo -u %s and --home %s. Otherwise "
-                      .formatted(packaged.user(), packaged.home()))
+                  : ". For the nodes of the Debian package, run the command with sudo and --home %s. Otherwise "
+                      .formatted(packaged.home()))
               + (others.isEmpty() ? "" : "name one of " + others + " with --ring, or ")
               + "create and start it with countersign up");
     }
@@ -68,6 +68,14 @@ public record RingHome(Path home, String ring, Listener listener) {
         .filter(name -> RingFolder.of(home, name).hasRequester())
         .filter(name -> RingFolder.of(home, name).nodeNames().isEmpty())
         .findFirst();
+  }
+
+  /** Returns the only ring in the home of the Debian package, if that is the given one. */
+  public static Optional<String> onlyPackaged(Path home) {
+    return SystemPlace.forHome(home)
+        .map(place -> rings(home))
+        .filter(rings -> rings.size() == 1)
+        .map(rings -> rings.get(0));
   }
 
   private static List<String> rings(Path home) {

@@ -19,7 +19,7 @@ class RingHomeTest {
     Files.createDirectory(packaged.home());
 
     assertThatThrownBy(() -> own.existing(packaged))
-        .hasMessageContaining("sudo -u service and --home " + packaged.home() + ". Otherwise");
+        .hasMessageContaining("sudo and --home " + packaged.home() + ". Otherwise");
     assertThatThrownBy(
             () -> new RingHome(packaged.home(), "team", message -> {}).existing(packaged))
         .hasMessageEndingWith("countersign up");

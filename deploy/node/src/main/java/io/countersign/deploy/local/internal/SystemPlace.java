@@ -54,20 +54,9 @@ public record SystemPlace(Path home, String user) {
     if (!caller.equals(ROOT) || user.equals(ROOT) || !isOpenTo(caller)) {
       return Optional.empty();
     }
-    List<String> whole =
-        new ArrayList<>(
-            List.of(
-                "setsid",
-                "--wait",
-                "setpriv",
-                "--reuid=" + user,
-                "--regid=" + user,
-                "--init-groups",
-                "--no-new-privs",
-                "--reset-env",
-                "--pdeathsig=TERM",
-                "--",
-                "env"));
+    List<String> whole = new ArrayList<>(List.of("setsid", "--wait"));
+    whole.addAll(dropping());
+    whole.addAll(List.of("--reset-env", "--", "env"));
     new TreeMap<>(environment)
         .forEach(
             (name, value) -> {
@@ -77,6 +66,17 @@ public record SystemPlace(Path home, String user) {
             });
     whole.addAll(command);
     return Optional.of(whole);
+  }
+
+  /** Returns the program and options by which root becomes the service user for good. */
+  public List<String> dropping() {
+    return List.of(
+        "setpriv",
+        "--reuid=" + user,
+        "--regid=" + user,
+        "--init-groups",
+        "--no-new-privs",
+        "--pdeathsig=TERM");
   }
 
   /**

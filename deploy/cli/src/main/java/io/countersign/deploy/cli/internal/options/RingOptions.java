@@ -9,6 +9,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.evidence.Name;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,7 +78,14 @@ public final class RingOptions {
    */
   public void defaultToOnlyRing() {
     if (ring == null) {
-      ring = RingHome.onlyRemote(home()).orElse(DEFAULT_RING);
+      ring = RingHome.onlyRemote(home()).orElseGet(this::ringWord);
+    }
+  }
+
+  /** Chooses a ring for a site's host that has none yet, unless one was named. */
+  public void defaultOnSite(String name) {
+    if (ring == null && SystemPlace.forHome(home()).isPresent()) {
+      ring = name;
     }
   }
 
@@ -95,7 +103,7 @@ public final class RingOptions {
    * Returns the raw {@code --ring} value, which offline commands also accept as a hash or a file.
    */
   public String ringWord() {
-    return ring == null ? DEFAULT_RING : ring;
+    return ring == null ? RingHome.onlyPackaged(home()).orElse(DEFAULT_RING) : ring;
   }
 
   public boolean isNonInteractive() {

@@ -1,0 +1,191 @@
+package io.countersign.admin.internal.site;
+
+import io.countersign.deploy.local.PrivateFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Stands in for the caller's directories while a command runs as the service user, who cannot enter
+ * them. It has copies of the named files under their own paths, and root carries the results back.
+ * The service user may be hostile, so root follows no link here and replaces only named outputs.
+ */
+public final class CallerFiles implements Closeable {
+  private static final LinkOption NO_LINKS = LinkOption.NOFOLLOW_LINKS;
+
+  private final Path outer;
+  private final Path root;
+  private final Set<Path> folders = new HashSet<>();
+  private final Set<Path> inputs = new HashSet<>();
+  private final Set<Path> outputs = new HashSet<>();
+
+  public CallerFiles(Path temporary) throws IOException {
+    outer = Files.createTempDirectory(temporary.toRealPath(), "countersign-");
+    root = Files.createDirectory(outer.resolve("files"));
+    setMode(root, "rwx------");
+  }
+
+  /** Returns what precedes the original's absolute path in that of a copy. */
+  public String prefix() {
+    return root.toString();
+  }
+
+  private Path copyOf(Path original) {
+    return Path.of(prefix() + original);
+  }
+
+  /** Returns the stand-in of a directory that may receive new files. */
+  public Path folder(Path original) throws IOException {
+    folders.add(original);
+    return Files.createDirectories(copyOf(original));
+  }
+
+  /** Returns a copy of a file or tree. Results such as signatures may appear beside it. */
+  public Path input(Path original) throws IOException {
+    Path parent = original.resolveSibling("");
+    if (parent.isAbsolute() && Files.isDirectory(parent)) {
+      folder(parent);
+    }
+    copy(original);
+    return copyOf(original);
+  }
+
+  private void copy(Path original) throws IOException {
+    if (Files.isDirectory(original)) {
+      Files.createDirectories(copyOf(original));
+      for (Path entry : entries(original)) {
+        if (!Files.isSymbolicLink(entry)) {
+          copy(entry);
+        }
+      }
+    } else if (Files.isRegularFile(original) && inputs.add(original)) {
+      Files.copy(original, copyOf(original));
+    }
+  }
+
+  /** Returns the stand-in of a file that may be replaced, or of a directory that may be filled. */
+  public Path output(Path original) throws IOException {
+    outputs.add(original);
+    return Files.isDirectory(original) ? folder(original) : input(original);
+  }
+
+  /** Opens the copies to a user. Nothing may be added afterwards. */
+  public void handTo(UserPrincipal user) throws IOException {
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path one : all.toList()) {
+        Files.setOwner(one, user);
+      }
+    }
+    setMode(outer, "rwx--x--x");
+  }
+
+  /**
+   * Carries the results back, and returns those that it may not write.
+   *
+   * @param force whether files that were not named may be replaced
+   */
+  public List<Path> collect(UserPrincipal owner, boolean force) throws IOException {
+    List<Path> refused = new ArrayList<>();
+    for (Path copy : takeBack(root)) {
+      Path original = Path.of("/").resolve(root.relativize(copy));
+      boolean named = outputs.contains(original);
+      if (Files.isDirectory(copy, NO_LINKS) || (inputs.contains(original) && !named)) {
+        continue;
+      }
+      boolean plain =
+          Files.isRegularFile(copy, NO_LINKS) && Files.getAttribute(copy, "unix:nlink").equals(1);
+      if (!plain || !(named || isExpected(original))) {
+        refused.add(original);
+      } else if (!Files.isRegularFile(original) || Files.mismatch(copy, original) >= 0) {
+        if (named || force || !Files.exists(original, NO_LINKS)) {
+          deliver(copy, original, owner);
+        } else {
+          refused.add(original);
+        }
+      }
+    }
+    return refused;
+  }
+
+  /** Hidden files configure the caller's programs. */
+  private boolean isExpected(Path file) {
+    return Stream.concat(
+            folders.stream().filter(file.resolveSibling("")::equals),
+            outputs.stream().filter(output -> !folders.contains(output) && file.startsWith(output)))
+        .anyMatch(base -> !("/" + base.relativize(file)).contains("/."));
+  }
+
+  private static void deliver(Path copy, Path original, UserPrincipal owner) throws IOException {
+    Path parent = original.resolveSibling("");
+    create(parent, owner);
+    Path part = Files.createTempFile(parent, ".countersign-", "");
+    try {
+      try (var out = FileChannel.open(part, StandardOpenOption.WRITE, NO_LINKS)) {
+        Files.copy(copy, Channels.newOutputStream(out));
+        out.force(true);
+      }
+      var mode = PosixFilePermissions.fromString("rw-r--r--");
+      mode.retainAll(Files.getPosixFilePermissions(copy));
+      var view = Files.getFileAttributeView(part, PosixFileAttributeView.class, NO_LINKS);
+      view.setPermissions(mode);
+      view.setOwner(Files.exists(original) ? Files.getOwner(original) : owner);
+      Files.move(part, original, StandardCopyOption.ATOMIC_MOVE);
+      PrivateFiles.sync(parent);
+    } finally {
+      Files.deleteIfExists(part);
+    }
+  }
+
+  private static void create(Path folder, UserPrincipal owner) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      create(folder.resolveSibling(""), owner);
+      setMode(Files.createDirectory(folder), "rwx------");
+      Files.setOwner(folder, owner);
+    }
+  }
+
+  /** Lists a tree, children first. Each directory is closed to the user before it is read. */
+  private List<Path> takeBack(Path path) throws IOException {
+    List<Path> all = new ArrayList<>();
+    if (Files.isDirectory(path, NO_LINKS)) {
+      Files.setOwner(path, Files.getOwner(outer));
+      setMode(path, "rwx------");
+      for (Path entry : entries(path)) {
+        all.addAll(takeBack(entry));
+      }
+    }
+    all.add(path);
+    return all;
+  }
+
+  private static List<Path> entries(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.toList();
+    }
+  }
+
+  private static void setMode(Path path, String mode) throws IOException {
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    for (Path one : takeBack(outer)) {
+      Files.deleteIfExists(one);
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.countersign.deploy.cli;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.site.SiteHome;
+import io.countersign.admin.internal.site.Units;
+import io.countersign.admin.internal.site.UnprivilegedRun;
+import io.countersign.admin.internal.site.UnprivilegedRun.Use;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.deploy.local.internal.SystemPlace;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * A command that root typed. If it concerns the nodes of the Debian package, it runs as their user,
+ * before anything of theirs is opened. Root only carries files and talks to systemd.
+ */
+final class RootLine {
+  /** They make a ring of the caller's own, unless a home is named. */
+  private static final Pattern OWN =
+      Pattern.compile("(up|demo|lab|drill|bench|ceremony|ring (create|init|ceremony))( .*)?");
+
+  private static final Set<String> INSTALLING = Set.of("node install", "backup restore", "restore");
+  private static final Pattern KEPT =
+      Pattern.compile("--(home|conf|to-file|to-credential|socket|console-.*|tls-.*|database-ca.*)");
+  private static final Pattern WRITTEN =
+      Pattern.compile("--(.*out(put)?(-dir)?|card|store-only|into|to|plot|mirror|certificates)");
+  private static final Pattern SECRET =
+      Pattern.compile("--.*(pin|password|passphrase|secret|token|import).*");
+
+  private final ParseResult parsed;
+  private final List<String> words;
+  private final String name;
+
+  RootLine(ParseResult whole) {
+    ParseResult last = whole;
+    while (last.hasSubcommand()) {
+      last = last.subcommand();
+    }
+    parsed = last;
+    words = whole.originalArgs();
+    name = last.commandSpec().qualifiedName().replaceFirst("^countersign ?", "");
+  }
+
+  /** Returns true for root on a machine with the package. */
+  static boolean isPossible() {
+    return System.getProperty("user.name").equals("root")
+        && Files.isDirectory(SystemPlace.PACKAGED.home());
+  }
+
+  /** Returns the command's exit code, or empty if it is left to this process. */
+  Optional<Integer> run() {
+    try {
+      Optional<SystemPlace> place = place();
+      return place.isEmpty() ? Optional.empty() : Optional.of(runAt(place.get()));
+    } catch (IOException | InterruptedException | AdminException | UncheckedIOException e) {
+      return Optional.of(FailureHandler.end(e, words));
+    }
+  }
+
+  private Optional<String> option(String option) {
+    return Optional.ofNullable(parsed.matchedOption(option))
+        .flatMap(one -> one.originalStringValues().stream().findFirst());
+  }
+
+  private static Optional<String> variable(String variable) {
+    return Optional.ofNullable(System.getenv(variable)).filter(value -> !value.isBlank());
+  }
+
+  private Optional<SystemPlace> place() throws IOException {
+    // 'ring join' and 'node rebuild' have several parts, and give up root for each.
+    if (parsed.isUsageHelpRequested()
+        || parsed.isVersionHelpRequested()
+        || name.matches("(ring )?join|node rebuild")
+        || (parsed.commandSpec().findOption("--home") == null && option("--conf").isEmpty())) {
+      return Optional.empty();
+    }
+    Optional<String> chosen =
+        option("--conf").or(() -> option("--home")).or(() -> variable("COUNTERSIGN_HOME"));
+    if (chosen.isPresent()) {
+      return SiteHome.containing(Path.of(chosen.get()));
+    }
+    if (OWN.matcher(name).matches() || option("--connection").isPresent()) {
+      return Optional.empty();
+    }
+    boolean begins =
+        INSTALLING.contains(name)
+            || name.equals("doctor")
+            || (name.equals("node new") && !option("--role").equals(Optional.of("requester")));
+    return SiteHome.byDefault(
+        RingOptions.home(Path.of("")),
+        option("--ring").or(() -> variable("COUNTERSIGN_RING")),
+        begins);
+  }
+
+  private int runAt(SystemPlace place) throws IOException, InterruptedException {
+    Map<String, Object> before = SiteHome.installed(place.home());
+    int exit;
+    try (UnprivilegedRun run = new UnprivilegedRun(place)) {
+      exit = run.run(arguments(run));
+    }
+    List<String> ready = new ArrayList<>();
+    SiteHome.installed(place.home())
+        .forEach(
+            (node, identity) -> {
+              if ((INSTALLING.contains(name) && !identity.equals(before.get(node)))
+                  || (name.equals("node accept-rollback")
+                      && node.equals(parsed.matchedPositionalValue(0, "")))) {
+                ready.add(node);
+              }
+            });
+    if (!ready.isEmpty()
+        && Units.areAvailable()
+        && (exit == 0 || exit == ExitCode.PENDING.code())) {
+      Units.start(ready, Console::say);
+    }
+    return exit;
+  }
+
+  private List<String> arguments(UnprivilegedRun run) throws IOException, InterruptedException {
+    Map<String, String> lent = new HashMap<>();
+    for (ArgSpec argument : parsed.matchedArgs()) {
+      boolean isPath =
+          List.of(argument.auxiliaryTypes()).contains(Path.class)
+              || argument.paramLabel().matches(".*(FILE|DIR|CARD|JOIN).*");
+      for (String value : isPath ? argument.originalStringValues() : List.<String>of()) {
+        String file =
+            argument.paramLabel().contains("=") ? value.substring(value.indexOf('=') + 1) : value;
+        boolean mayBeNoFile = argument.paramLabel().contains("|") && !Files.exists(Path.of(file));
+        if (!mayBeNoFile && !file.matches("-?|(pkcs11|https?):.*") && !lent.containsKey(file)) {
+          lent.put(
+              file,
+              run.lend(
+                  file, use(argument instanceof OptionSpec option ? option.longestName() : "")));
+        }
+      }
+    }
+    return words.stream().map(word -> replaced(word, lent)).toList();
+  }
+
+  private static String replaced(String word, Map<String, String> lent) {
+    int value = word.indexOf('=') + 1;
+    return lent.getOrDefault(
+        word, value == 0 ? word : word.substring(0, value) + replaced(word.substring(value), lent));
+  }
+
+  private Use use(String option) {
+    if (KEPT.matcher(option).matches()
+        || name.startsWith("serve ")
+        || name.equals("node move-passphrase")
+        || (option.isEmpty() && parsed.hasMatchedOption("--when-down"))) {
+      return Use.KEEP;
+    }
+    if (WRITTEN.matcher(option).matches() || (option.isEmpty() && name.startsWith("card "))) {
+      return Use.WRITE;
+    }
+    return SECRET.matcher(option).matches() ? Use.SECRET : Use.READ;
+  }
+}
