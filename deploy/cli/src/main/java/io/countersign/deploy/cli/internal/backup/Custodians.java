@@ -23,7 +23,7 @@ final class Custodians {
       names = "--pin-file",
       paramLabel = "FILE",
       description =
-          "File with a card's PIN, once for each --card and in their order (default: prompts).")
+          "File with a card's PIN, once for each --card and in their order (default: $COUNTERSIGN_PIN_FILE for all, or prompts).")
   private List<Path> pins = new ArrayList<>();
 
   CustodianCards cards(boolean nonInteractive) {
@@ -33,7 +33,10 @@ final class Custodians {
     List<Supplier<ApproverCard>> all = new ArrayList<>();
     for (int i = 0; i < cards.size(); i++) {
       String card = cards.get(i);
-      Path pin = pins.isEmpty() ? Path.of("") : pins.get(i);
+      Path pin =
+          pins.isEmpty()
+              ? Path.of(System.getenv().getOrDefault("COUNTERSIGN_PIN_FILE", ""))
+              : pins.get(i);
       all.add(() -> CardOptions.of(card, pin).unlock(nonInteractive));
     }
     return new CustodianCards(all);
