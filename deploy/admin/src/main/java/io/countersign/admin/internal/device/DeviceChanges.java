@@ -120,13 +120,13 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
     PendingRefreshes begun =
         new PendingRefreshes(updater.session().keys().records().path(), Clock.systemUTC());
     for (Ring.KeySet key : keys) {
-      if (begun.isDone(key)) {
+      if (begun.isDone(updater.ring(), key)) {
         updater.progress(
             "key %s has been refreshed since this command was begun; run it again for a further refresh"
                 .formatted(key.name()));
       } else {
         resharing.order().refresh(key);
-        begun.note(key);
+        begun.note(updater.ring(), key, keys.size());
       }
     }
     ChangeResult result =

@@ -11,6 +11,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The refreshes that a requester has begun and not seen finished. A finished refresh leaves no
@@ -22,17 +24,34 @@ public record PendingRefreshes(Path directory, Clock clock) {
   /** How long the same command still counts as a repetition. */
   private static final Duration REPETITION = Duration.ofDays(14);
 
-  /** Returns true if a refresh of the key was begun, and the key has other shares now. */
-  public boolean isDone(Ring.KeySet key) throws IOException {
+  private static final Pattern NOTE = Pattern.compile("(.*) until ([0-9]{1,18})");
+
+  /**
+   * Returns true if a refresh of the key was begun, the key has other shares now, and the ring has
+   * no more records than that took. After further ones, there may be a new reason to refresh.
+   */
+  public boolean isDone(Ring ring, Ring.KeySet key) throws IOException {
     Path file = file(key);
-    return Files.exists(file)
-        && Files.getLastModifiedTime(file).toInstant().plus(REPETITION).isAfter(clock.instant())
-        && !TextFile.line(file, Jws.MAX_CHARS).equals(sharing(key));
+    if (!Files.exists(file)
+        || Files.getLastModifiedTime(file).toInstant().plus(REPETITION).isBefore(clock.instant())) {
+      return false;
+    }
+    Matcher note = NOTE.matcher(TextFile.line(file, Jws.MAX_CHARS));
+    return note.matches()
+        && !note.group(1).equals(sharing(key))
+        && ring.sequence() <= Long.parseLong(note.group(2));
   }
 
-  public void note(Ring.KeySet key) throws IOException {
+  /**
+   * Notes a refresh, which takes a record for its order and at most one for each key.
+   *
+   * @param keys how many keys the command refreshes
+   */
+  public void note(Ring ring, Ring.KeySet key, int keys) throws IOException {
+    boolean ordered = ring.policy().custody().reshare(key.name()).isPresent();
+    long last = ring.sequence() + (ordered ? 0 : 1) + keys;
     PrivateFiles.folder(directory);
-    PrivateFiles.replace(file(key), sharing(key) + "\n");
+    PrivateFiles.replace(file(key), sharing(key) + " until " + last + "\n");
   }
 
   public void forget(List<Ring.KeySet> keys) throws IOException {
