@@ -48,7 +48,7 @@ class LocalChangesTest {
 
         assertThat(view(next, revocation, TIMEOUT).state()).isEqualTo("signed");
         RequestView ended = view(next, local, TIMEOUT);
-        assertThat(ended.reason()).contains("no longer the next");
+        assertThat(ended.reason()).contains("while this request waited");
         assertThat(ended.attempts()).isZero();
       }
     }

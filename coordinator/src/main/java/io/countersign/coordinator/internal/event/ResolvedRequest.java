@@ -264,10 +264,8 @@ public final class ResolvedRequest {
       return read.isNext(ring)
           ? Optional.empty()
           : Optional.of(
-              "record "
-                  + read.sequence()
-                  + " of the ring is no longer the next one; the current record is "
-                  + ring.sequence());
+              "the ring got its record %d while this request waited: repeat the command, which asks again if its change is still missing"
+                  .formatted(read.sequence()));
     }
     try {
       admin = AdminDocument.read(asked, content.get().toByteArray(), ring);

@@ -396,7 +396,7 @@ class RequestCoreTest {
       bench.tick(Duration.ofMillis(1));
 
       assertThat(bench.lastEvent(RequestEvent.Failed.class).reason())
-          .contains("record 1 of the ring is no longer the next one");
+          .contains("the ring got its record 1 while this request waited");
     }
 
     /** Otherwise digest-only requests could keep other documents from reaching their approvers. */

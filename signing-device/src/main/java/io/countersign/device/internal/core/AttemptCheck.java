@@ -162,10 +162,7 @@ final class AttemptCheck {
       throw new RefusalException(
           Code.EXPIRED,
           "record:other",
-          "record "
-              + record
-              + " of the ring is no longer the next one; the current record is "
-              + ring.sequence());
+          "the ring got its record " + record + " while this request waited: repeat the command");
     }
     evidence.requireAllowed(attempt.basis().evidence(), asked);
   }
