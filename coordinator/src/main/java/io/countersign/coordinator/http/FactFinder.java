@@ -16,6 +16,7 @@ import io.countersign.coordinator.internal.retention.ArchiveWatch;
 import io.countersign.coordinator.internal.retention.ArchivingView;
 import io.countersign.coordinator.internal.status.IssuerWatch;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.backup.CopyReceipts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,11 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens) {
         IssuerWatch.get(asker.system()).issuers(IssuerFindings.identities(ring));
     return CompletableFuture.allOf(orders, promised, own)
         .thenCompose(done -> with(requester, orders.join(), promised.join(), own.join()))
-        .thenCombine(authorities, (facts, found) -> facts.with(found, issuers));
+        .thenCombine(authorities, (facts, found) -> facts.with(found, issuers))
+        .thenCombine(
+            orElse(
+                new ReceiptRoutes(CaService.get(asker.system()), ring).texts(), List.<String>of()),
+            (facts, texts) -> facts.with(CopyReceipts.NONE.with(ring, texts)));
   }
 
   private CompletionStage<Facts> with(

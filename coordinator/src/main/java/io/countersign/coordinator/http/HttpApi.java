@@ -119,6 +119,7 @@ public final class HttpApi {
           && (answer == null
               || answer.status().isFailure()
               || Routes.isPublic(request)
+              || ReceiptRoutes.isDelivery(request)
               || (SealedRoutes.isSealed(request)
                   && answer.getAttribute(SealedRoutes.CARD).isEmpty()));
     }

@@ -49,7 +49,7 @@ record MetricsRoute(
     return Stream.of(
             List.<MetricSnapshot>of(FindingMetric.of(assessment.findings())),
             Metrics.ofKeys(assessment.margins(), reports, ring),
-            Metrics.ofCopies(CopyState.best(ring)),
+            Metrics.ofCopies(CopyState.best(found.copies())),
             Metrics.ofPromises(reports.promised()),
             ExpiryMetrics.ofTokens(found.tokens()),
             Metrics.ofGuards(

@@ -93,6 +93,7 @@ final class Routes {
   private final TokenRoutes tokens;
   private final CaRoutes authority;
   private final AttachmentRoutes attachments;
+  private final ReceiptRoutes receipts;
   private final OverviewRoutes overview;
   private final FactFinder facts;
   private final MetricsRoute metrics;
@@ -125,6 +126,7 @@ final class Routes {
     this.calls = new AgentCalls(setup, System::nanoTime);
     this.authority = new CaRoutes(CaService.get(system), ring, bodies);
     this.attachments = new AttachmentRoutes(CaService.get(system), setup, bodies);
+    this.receipts = new ReceiptRoutes(CaService.get(system), ring);
     this.delegations = new DelegationRoutes(setup, asker, bodies, calls);
     this.inbox =
         new InboxRoutes(setup, asker, bodies, calls, authority, delegations, requests, history);
@@ -194,6 +196,9 @@ final class Routes {
         && PolicyDetails.exist(ring)
         && SealedRoutes.isSealed(request)) {
       return completeWithFuture(sealed.get().answer(request));
+    }
+    if (!token && ReceiptRoutes.isDelivery(request)) {
+      return completeWithFuture(receipts.take(request));
     }
     if (!token && OverviewRoutes.isOverview(request)) {
       return authenticated(
@@ -322,6 +327,7 @@ final class Routes {
                 onGet(
                     () ->
                         ask(requester).thenApply(status -> ok(PolicyDetails.json(status, ring))))),
+        path(ReceiptRoutes.PATH, () -> receipts.routes(request)),
         path("log-head", () -> logHead.of(request, requester)),
         path("rehearsal", () -> rehearsal.ofRequester(request, requester)),
         path("delegations", delegations::ofRequester),

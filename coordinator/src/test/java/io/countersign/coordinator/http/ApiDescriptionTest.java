@@ -17,6 +17,7 @@ import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.rehearsal.CardProof;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.sealed.SealedSender;
@@ -191,6 +192,8 @@ class ApiDescriptionTest {
     calls.put("delegations", () -> api.send("/v1/delegations", "", ""));
     Octets text = Octets.of(DOCUMENT);
     String attachment = new String(Json.write(Map.of("content", text)), StandardCharsets.UTF_8);
+    calls.put("backupReceipts", () -> api.send("/v1/backup-receipts", "", ""));
+    calls.put("storeBackupReceipt", ApiDescriptionTest::deliverReceipt);
     calls.put("storeAttachment", () -> api.send("/v1/attachments", attachment, ""));
     calls.put("showAttachment", () -> api.send("/v1/attachments/" + text.sha256().hex(), "", ""));
     calls.put(
@@ -366,6 +369,18 @@ class ApiDescriptionTest {
       assertThat(response.statusCode()).as(target).isBetween(400, 499);
       requireDescribed(operation.method() + " " + target, response, problem);
     }
+  }
+
+  private static HttpResponse<String> deliverReceipt() throws Exception {
+    String receipt =
+        CopyReceipt.sign(
+            RING.ring(),
+            "0",
+            "",
+            TestRing.REQUESTER,
+            RING.identity(TestRing.REQUESTER),
+            Instant.EPOCH);
+    return api.send("POST", "/v1/backup-receipts?receipt=" + receipt, "", "");
   }
 
   private static void requireDescribed(

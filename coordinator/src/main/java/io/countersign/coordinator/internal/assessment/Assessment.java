@@ -38,6 +38,10 @@ public record Assessment(List<Margin> margins, List<Finding> findings) {
     findings.addAll(AuthorityFindings.of(facts.authorities(), facts.now()));
     findings.addAll(IssuerFindings.of(facts.issuers()));
     findings.addAll(BackupFindings.of(ring, shares));
+    facts
+        .receipts()
+        .flatMap(known -> BackupFindings.unconfirmed(ring, known))
+        .ifPresent(findings::add);
 
     UpgradeFindings.of(ring).ifPresent(findings::add);
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,6 +47,33 @@ final class BackupFindings {
     return new BackupFindings(ring, shares).find();
   }
 
+  /** Finds the copies that need no renewal, and may have no file. */
+  static Optional<Finding> unconfirmed(Ring ring, CopyReceipts receipts) {
+    List<CopyState> copies =
+        CopyState.best(ring).stream()
+            .filter(CopyState::restorable)
+            .filter(receipts::lacks)
+            .toList();
+    if (copies.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Step> cure = new ArrayList<>();
+    copies.forEach(copy -> cure.add(seal(ring, copy.party(), "--copy", copy.id())));
+    cure.add(Step.run("backup", "verify", "FILE").onlyIf("a file exists and is still unconfirmed"));
+    String parties = Wording.list(copies.stream().map(CopyState::party).distinct().toList());
+    return Optional.of(
+        new Finding(
+            "backup-unconfirmed",
+            "backups",
+            State.UNKNOWN,
+            "unconfirmed for %s: no receipt says that a file exists".formatted(parties),
+            cure));
+  }
+
+  private static Step seal(Ring ring, String party, String... options) {
+    return Cures.at(ring, party, Cures.run("backup seal", List.of(party), options));
+  }
+
   private List<Finding> find() {
     // These get new shares or a successor first.
     Set<String> later = new HashSet<>(ring.policy().custody().leaving());
@@ -56,7 +84,9 @@ final class BackupFindings {
           && !lacksOnlyLostKeys(copy)
           && !isOfFormerService(copy)) {
         note(
-            copy.party(), copy.kind() + " of %s: " + copy.text().replace("%", "%%"), options(copy));
+            copy.party(),
+            copy.kind() + " of %s: " + copy.byCards().text().replace("%", "%%"),
+            options(copy));
         state = copy.restorable() ? state : State.NEEDS_STEP;
       }
     }
@@ -94,7 +124,7 @@ final class BackupFindings {
         (options, names) ->
             steps.add(Cures.run("backup", names, options.toArray(String[]::new)).administered()));
     if (!Cures.isLocal(ring)) {
-      parties.forEach(party -> steps.add(Step.run("backup", "seal", party).at(party)));
+      parties.forEach(party -> steps.add(seal(ring, party)));
     }
     return steps;
   }

@@ -5,6 +5,8 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.backup.CopyReceipts;
+import io.countersign.protocol.internal.backup.CopyState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import java.util.Optional;
  * @param reports empty if no coordinator answers
  * @param tokens those of the requester who asks
  * @param issuers one for each requester with OIDC tokens
+ * @param receipts those of backups; empty to leave them aside
  */
 public record Facts(
     Ring ring,
@@ -23,14 +26,24 @@ public record Facts(
     Optional<Reports> reports,
     List<TokenView> tokens,
     AuthorityFacts authorities,
-    List<IssuerFindings.Issuer> issuers) {
+    List<IssuerFindings.Issuer> issuers,
+    Optional<CopyReceipts> receipts) {
   /** Creates facts that leave authorities and issuers aside. */
   public Facts(Ring ring, Instant now, Optional<Reports> reports, List<TokenView> tokens) {
-    this(ring, now, reports, tokens, AuthorityFacts.NONE, List.of());
+    this(ring, now, reports, tokens, AuthorityFacts.NONE, List.of(), Optional.empty());
   }
 
   public Facts with(AuthorityFacts authorities, List<IssuerFindings.Issuer> issuers) {
-    return new Facts(ring, now, reports, tokens, authorities, issuers);
+    return new Facts(ring, now, reports, tokens, authorities, issuers, receipts);
+  }
+
+  public Facts with(CopyReceipts known) {
+    return new Facts(ring, now, reports, tokens, authorities, issuers, Optional.of(known));
+  }
+
+  /** Returns the state of each listed copy, by its receipts too. */
+  public List<CopyState> copies() {
+    return CopyState.all(ring).stream().map(receipts.orElse(CopyReceipts.NONE)::judge).toList();
   }
 
   /**

@@ -32,6 +32,8 @@ public record CopyState(
     List<String> formerCards) {
   public static final String CURRENT = "current";
   public static final String PARTLY_STALE = "partly-stale";
+  public static final String UNCONFIRMED = "unconfirmed";
+  public static final String UNOPENABLE = "unopenable";
   public static final String STALE = "stale";
   public static final String REVOKED = "revoked";
 
@@ -55,6 +57,21 @@ public record CopyState(
     return new CopyState(id, party, kind, need, custodians, found, why, formerCards);
   }
 
+  /**
+   * Returns this copy as unopenable if too few of its cards are in force. A restore does not ask
+   * this, because a former card may still exist.
+   */
+  public CopyState byCards() {
+    return current() && !restorable()
+        ? with(UNOPENABLE, cardsLeft() + ", and it needs " + need)
+        : this;
+  }
+
+  private String cardsLeft() {
+    return "sealed to a former card of %s: only %d of its cards are in force"
+        .formatted(String.join(", ", formerCards), custodians.size() - formerCards.size());
+  }
+
   /** Returns the state with its reason. */
   public String text() {
     if (!current()) {
@@ -62,8 +79,7 @@ public record CopyState(
     }
     return whole()
         ? state + (reason.isEmpty() ? "" : ", but " + reason)
-        : "current, but sealed to a former card of %s: only %d of its cards are in force"
-            .formatted(String.join(", ", formerCards), custodians.size() - formerCards.size());
+        : "current, but " + cardsLeft();
   }
 
   /** Returns all copies, oldest first. */
@@ -73,8 +89,13 @@ public record CopyState(
 
   /** Returns the best backup and the best standby of each unrevoked party that has any. */
   public static List<CopyState> best(Ring ring) {
+    return best(all(ring));
+  }
+
+  /** As {@link #best(Ring)}, among copies that are given oldest first. */
+  public static List<CopyState> best(List<CopyState> copies) {
     Map<List<String>, CopyState> best = new LinkedHashMap<>();
-    for (CopyState copy : all(ring)) {
+    for (CopyState copy : copies) {
       if (!copy.state.equals(REVOKED)) {
         best.merge(
             List.of(copy.party, copy.kind),

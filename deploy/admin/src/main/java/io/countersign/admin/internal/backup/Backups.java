@@ -4,12 +4,14 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,6 +49,7 @@ public final class Backups {
     try (RingUpdater updater = RingUpdater.open(folder, settings, listener)) {
       List<Custody.Copy> copies = plan.copies(updater.ring(), words);
       updater.requireVersion(AccessPolicy.RECORD_VERSION, "it lists backups");
+      new ReceiptExchange(folder, updater.ring()).withdraw(copies);
       List<Sealer.Sealed> sealed = new ArrayList<>();
       List<String> elsewhere = new ArrayList<>();
       updater.whenActive(() -> seal(updater, sealer, copies, sealed, elsewhere));
@@ -89,7 +92,7 @@ public final class Backups {
                 .formatted(copy.party(), copy.party(), updater.ring().name(), copy.id()));
       }
     }
-    sealer.reportFingerprint(sealed);
+    sealer.finish(sealed);
     Copies.nextRefresh(
             updater.ring(),
             copies.stream()
@@ -105,10 +108,13 @@ public final class Backups {
    * Returns the record's copies, with what this machine knows of its services' stores and hot
    * standbys.
    */
-  public static List<CopyState> list(RingFolder folder, Ring ring) throws IOException {
+  public static List<CopyState> list(RingFolder folder, Session session)
+      throws IOException, InterruptedException {
+    Ring ring = session.ring();
+    CopyReceipts receipts = new ReceiptExchange(folder, ring).exchange(session.api());
     List<CopyState> views = new ArrayList<>();
     for (CopyState copy : CopyState.all(ring)) {
-      views.add(StandbyReport.judge(folder, ServiceStore.judge(folder, copy)));
+      views.add(receipts.judge(StandbyReport.judge(folder, ServiceStore.judge(folder, copy))));
     }
     return views;
   }

@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
@@ -58,6 +59,13 @@ final class Parties {
 
   static Path config(Path directory, Ring.Party party) {
     return directory.resolve(party.role() == Role.REQUESTER ? "client.conf" : "node.conf");
+  }
+
+  static NodeKeys.Sources sources(RingFolder folder, Ring.Party party) {
+    Path config = config(place(folder, party), party);
+    return party.role() == Role.REQUESTER
+        ? NodeConfigReader.readClient(config).sources()
+        : NodeKeys.Sources.of(NodeConfigReader.read(config));
   }
 
   static boolean isHere(RingFolder folder, Ring.Party party) {

@@ -19,6 +19,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.log.LogArchive;
 import io.countersign.protocol.log.LogOwner;
@@ -51,6 +52,7 @@ public final class Sealer {
   private final RingFolder folder;
   private final Path output;
   private final Listener listener;
+  private final List<String> receipts = new ArrayList<>();
   private final Clock clock = Clock.systemUTC();
 
   /**
@@ -95,7 +97,7 @@ public final class Sealer {
       }
       sealed.add(seal(party, copy));
     }
-    reportFingerprint(sealed);
+    finish(sealed);
     return sealed;
   }
 
@@ -123,7 +125,7 @@ public final class Sealer {
   /** Gives a party the records that it lacks, after a wait in which a running node takes them. */
   void bringRecords(Ring.Party party, RecordFolder from, long sequence)
       throws IOException, InterruptedException {
-    RecordFolder own = RecordFolder.beside(sources(party).recordFile());
+    RecordFolder own = RecordFolder.beside(Parties.sources(folder, party).recordFile());
     Deadline.after(RECORD_WAIT).await(POLL, () -> own.text(sequence).isPresent() || !runs(party));
     from.copyTo(own);
   }
@@ -135,12 +137,6 @@ public final class Sealer {
 
   private Path config(Ring.Party party) {
     return Parties.config(Parties.place(folder, party), party);
-  }
-
-  private NodeKeys.Sources sources(Ring.Party party) {
-    return party.role() == Role.REQUESTER
-        ? NodeConfigReader.readClient(config(party)).sources()
-        : NodeKeys.Sources.of(NodeConfigReader.read(config(party)));
   }
 
   /**
@@ -167,7 +163,7 @@ public final class Sealer {
    * was being archived.
    */
   private Optional<Sealed> trySealing(Ring.Party party, String id) throws IOException {
-    NodeKeys.Sources sources = sources(party);
+    NodeKeys.Sources sources = Parties.sources(folder, party);
     try (NodeKeys keys = NodeKeys.open(sources, clock)) {
       Ring ring = keys.ring();
       Custody.Copy copy = copy(ring, party.name(), id);
@@ -227,6 +223,9 @@ public final class Sealer {
           StandbyReport.feed(folder, copy.id()).expect();
         } else {
           staged.create();
+          receipts.add(
+              CopyReceipt.sign(
+                  ring, copy.id(), written.fingerprint(), party.name(), keys.identity(), now));
         }
       }
       store.ifPresent(one -> one.savedIn(copy.id(), listener));
@@ -293,7 +292,14 @@ public final class Sealer {
     return copy;
   }
 
-  void reportFingerprint(List<Sealed> sealed) {
+  /** Delivers the receipts of the files, each of which was read back, and says how to keep them. */
+  void finish(List<Sealed> sealed) throws IOException, InterruptedException {
+    if (!receipts.isEmpty()) {
+      Optional<Ring> latest = KnownRing.offline(folder);
+      new ReceiptExchange(folder, latest.isPresent() ? latest.get() : ring(sealed.get(0).party()))
+          .deliver(receipts, listener);
+      receipts.clear();
+    }
     sealed.stream()
         .findFirst()
         .ifPresent(

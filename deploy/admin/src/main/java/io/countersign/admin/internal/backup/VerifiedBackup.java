@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.backup;
 
 import io.countersign.admin.Listener;
+import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyState;
@@ -26,7 +27,8 @@ public record VerifiedBackup(
     List<String> shares) {
 
   /**
-   * Checks that backups are intact and current. With cards, it also checks their shares in memory.
+   * Checks that backups are intact and current, and signs receipts for them. With cards, it also
+   * checks their shares in memory.
    */
   public static List<VerifiedBackup> of(
       Path home,
@@ -57,10 +59,11 @@ public record VerifiedBackup(
               file.fingerprint(),
               file.header().time().toString(),
               ring.sequence(),
-              CopyState.of(ring, listed).with(held.state(), held.reason()),
+              CopyState.of(ring, listed).with(held.state(), held.reason()).byCards(),
               !cards.isEmpty(),
               shares));
     }
+    new ReceiptExchange(RingFolder.of(home, name), ring).confirm(files, listener);
     return results;
   }
 }

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.ring;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.backup.ReceiptExchange;
 import io.countersign.admin.internal.backup.StandbyReport;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
@@ -50,11 +51,12 @@ public record RingStatus(
       throws InterruptedException {
     Facts facts =
         RingFacts.read(
-            session.api(),
-            session.ring(),
-            Clock.systemUTC(),
-            TIMEOUT,
-            () -> fetchRecords(session, listener));
+                session.api(),
+                session.ring(),
+                Clock.systemUTC(),
+                TIMEOUT,
+                () -> fetchRecords(session, listener))
+            .with(new ReceiptExchange(folder, session.ring()).exchange(session.api()));
     Facts.Reports reports = facts.reports().orElseThrow();
     StatusView status = reports.status();
     List<DelegationView> delegations =
@@ -74,9 +76,7 @@ public record RingStatus(
         reports.locks(),
         reports.orders(),
         delegations,
-        CopyState.all(session.ring()).stream()
-            .map(copy -> StandbyReport.judge(folder, copy))
-            .toList(),
+        facts.copies().stream().map(copy -> StandbyReport.judge(folder, copy)).toList(),
         running,
         Assessment.of(facts).with(LocalFindings.of(folder)));
   }

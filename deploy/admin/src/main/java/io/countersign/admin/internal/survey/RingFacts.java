@@ -48,7 +48,8 @@ public final class RingFacts {
         Optional.of(reports),
         serves ? api.tokens() : List.of(),
         new AuthoritySurvey(api.connections(), ring, timeout).all(),
-        IssuerSurvey.of(IssuerFindings.identities(ring), timeout));
+        IssuerSurvey.of(IssuerFindings.identities(ring), timeout),
+        Optional.empty());
   }
 
   /** Returns what is known while no coordinator answers. */

@@ -1,5 +1,6 @@
 package io.countersign.deploy.doctor.internal;
 
+import io.countersign.admin.internal.backup.ReceiptExchange;
 import io.countersign.admin.internal.survey.RingFacts;
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Facts;
@@ -38,7 +39,11 @@ record RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
           parts.add(
               Diagnoses.good(
                   "requester", config.requester() + "'s keys match the configuration record"));
-          Facts facts = facts(new ApiClient(config, keys, clock), keys.ring(), clock, parts);
+          ApiClient api = new ApiClient(config, keys, clock);
+          Facts facts = facts(api, keys.ring(), clock, parts);
+          if (facts.reports().isPresent()) {
+            facts = facts.with(new ReceiptExchange(folder, keys.ring()).read(api));
+          }
           parts.addAll(HeldKeysCheck.of(keys.ring()));
           return new RequesterCheck(parts, Assessment.of(facts));
         }

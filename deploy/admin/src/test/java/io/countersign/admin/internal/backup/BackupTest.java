@@ -17,6 +17,8 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.backup.CopyReceipt;
+import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.testing.TestPeople;
@@ -32,6 +34,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -316,6 +319,42 @@ class BackupTest {
     assertThat(copy(2).id()).isNotEqualTo(copy.id());
   }
 
+  private String shown(String... receipts) {
+    return CopyReceipts.NONE
+        .with(ring, List.of(receipts))
+        .judge(CopyState.all(ring).get(0))
+        .state();
+  }
+
+  private String receipt(String signer, String keyOf, String file) {
+    return CopyReceipt.sign(ring, copy(2).id(), file, signer, MADE.identity(keyOf), Instant.EPOCH);
+  }
+
+  @Test
+  void aCopyIsCurrentOnlyWithAReceiptOfItsPartyOrOfARequester() {
+    sign(RingChange.of(ring).custody(custody -> custody.with(copy(2))));
+
+    assertThat(shown()).isEqualTo("unconfirmed");
+    assertThat(
+            shown(
+                "damaged", receipt("device-2", "device-2", "f"), receipt(DEVICE, "device-2", "f")))
+        .isEqualTo("unconfirmed");
+    assertThat(shown(receipt(DEVICE, DEVICE, "f"))).isEqualTo("current");
+    assertThat(shown(receipt(TestRing.REQUESTER, TestRing.REQUESTER, "f"))).isEqualTo("current");
+  }
+
+  @Test
+  void theReceiptOfAForgottenCopyDoesNotConfirmItsSuccessor() {
+    sign(RingChange.of(ring).custody(custody -> custody.with(copy(2))));
+    String first = receipt(DEVICE, DEVICE, "f");
+    sign(RingChange.of(ring).custody(custody -> custody.withoutCopy(copy(2).id())));
+    String withdrawal = receipt(TestRing.REQUESTER, TestRing.REQUESTER, "");
+    sign(RingChange.of(ring).custody(custody -> custody.with(copy(2))));
+
+    assertThat(shown(withdrawal, first)).isEqualTo("unconfirmed");
+    assertThat(shown(receipt(DEVICE, DEVICE, "g"), withdrawal, first)).isEqualTo("current");
+  }
+
   @Test
   void aCopySaysHowManyOfItsCustodiansCardsAreInForce() {
     TestPeople people = new TestPeople(MADE);
@@ -329,6 +368,8 @@ class BackupTest {
 
     sign(people.add(RingChange.of(ring).revoke("bo"), "dee", devices));
     assertThat(CopyState.best(ring)).singleElement().matches(copy -> !copy.restorable());
+
+    assertThat(shown()).isEqualTo("unopenable");
 
     listFor("ada", "cy", "dee");
     assertThat(CopyState.best(ring)).singleElement().matches(CopyState::whole);

@@ -1,5 +1,6 @@
 package io.countersign.deploy.config.internal;
 
+import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
@@ -144,5 +145,12 @@ public record Site(String name, List<String> hosts, Optional<Integer> port, bool
               front + (port.isPresent() ? first + 4 : API_PORT)));
     }
     return List.copyOf(seats);
+  }
+
+  /** Returns where a site's coordinator with this address serves its API, unless that was moved. */
+  public static Endpoint usualApi(Endpoint coordinator) {
+    return new Endpoint(
+        coordinator.host(),
+        coordinator.port() == FIRST_PORT + 3 ? API_PORT : coordinator.port() + 1);
   }
 }

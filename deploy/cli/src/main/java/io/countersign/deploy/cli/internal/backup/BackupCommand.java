@@ -128,7 +128,7 @@ public final class BackupCommand implements Callable<Integer> {
       mixinStandardHelpOptions = true)
   int list(@Mixin RingOptions where) throws IOException, InterruptedException {
     try (Session session = Session.current(where.existing(), Console::say)) {
-      List<CopyState> views = Backups.list(where.existing(), session.ring());
+      List<CopyState> views = Backups.list(where.existing(), session);
       if (where.json()) {
         Console.json(views);
       } else if (views.isEmpty()) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     name = "verify",
     description = {
       "Prove backups without restoring them.",
-      "Without cards, it checks that a file is intact, of this ring and not stale. With enough custodians' cards, it also decrypts it in memory and checks its shares against the record.",
+      "Without cards, it checks that a file is intact, of this ring and not stale. With enough custodians' cards, it also decrypts it in memory and checks its shares against the record. On the machine of its member or of a requester, it confirms the copy with a receipt.",
       "Exit codes: 0 sound; 1 local error; 3 stale, foreign or too few cards; 6 damaged."
     },
     mixinStandardHelpOptions = true)

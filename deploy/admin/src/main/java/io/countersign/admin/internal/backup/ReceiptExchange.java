@@ -1,0 +1,231 @@
+package io.countersign.admin.internal.backup;
+
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.client.ClientException;
+import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.deploy.client.ApiClient;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.Site;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.tls.CardTls;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.internal.backup.CopyReceipt;
+import io.countersign.protocol.internal.backup.CopyReceipts;
+import io.countersign.protocol.internal.record.RingSites;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Carries the receipts of backups between this machine and the coordinator. Each machine keeps what
+ * it has seen, so a coordinator that was lost gets them back from the next {@code status}.
+ */
+public record ReceiptExchange(RingFolder folder, Ring ring) {
+  private static final String PATH = "/v1/backup-receipts";
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Returns the receipts of this machine and of the coordinator, and changes nothing. */
+  public CopyReceipts read(ApiClient api) throws InterruptedException {
+    return kept().with(ring, fetch(api).orElse(List.of()));
+  }
+
+  /** As {@link #read}, and gives each side the receipts that it lacks. */
+  public CopyReceipts exchange(ApiClient api) throws InterruptedException {
+    Optional<List<String>> theirs = fetch(api);
+    CopyReceipts all = keep(theirs.orElse(List.of()));
+    if (theirs.isPresent()) {
+      List<String> lacking =
+          all.texts().stream()
+              .filter(
+                  text ->
+                      !theirs.get().contains(text)
+                          && isListed(CopyReceipt.verified(text, ring).copy()))
+              .toList();
+      Optional<String> unused = send(lacking, api.connections().connections());
+    }
+    return all;
+  }
+
+  /** Keeps and sends receipts. A failure is only reported, because the files are sound. */
+  void deliver(List<String> receipts, Listener listener) throws IOException, InterruptedException {
+    CopyReceipts unused = keep(receipts);
+    send(receipts, coordinators())
+        .ifPresent(
+            why ->
+                listener.progress(
+                    "no coordinator took the receipt (%s); if 'countersign status' shows the copy as unconfirmed, run 'countersign backup verify FILE' there"
+                        .formatted(why)));
+  }
+
+  /** Signs for verified files, as their parties or as this machine's requester. */
+  void confirm(List<BackupFile> files, Listener listener) throws IOException, InterruptedException {
+    List<String> receipts = new ArrayList<>();
+    for (BackupFile file : files) {
+      String copy = file.header().copy();
+      if (!copy.startsWith(HotStandbys.ID_PREFIX)) {
+        Ring.Party party = ring.party(file.header().party()).orElseThrow();
+        sign(() -> Parties.sources(folder, party), copy, file.fingerprint())
+            .or(() -> sign(this::requester, copy, file.fingerprint()))
+            .ifPresentOrElse(
+                receipts::add,
+                () ->
+                    listener.progress(
+                        "this machine can sign no receipt for %s; that of %s or of a requester can"
+                            .formatted(file.path(), party.name())));
+      }
+    }
+    if (!receipts.isEmpty()) {
+      deliver(receipts, listener);
+    }
+  }
+
+  /**
+   * Withdraws the receipts of the copies that are about to be listed. One that was destroyed and
+   * forgotten gets the same id again.
+   */
+  void withdraw(List<Custody.Copy> copies) throws IOException, InterruptedException {
+    List<String> fresh = copies.stream().map(Custody.Copy::id).filter(id -> !isListed(id)).toList();
+    if (!fresh.isEmpty() && folder.hasRequester()) {
+      NodeKeys.Sources own = requester();
+      try (NodeKeys keys = NodeKeys.open(own, Clock.systemUTC())) {
+        deliver(
+            fresh.stream()
+                .map(
+                    id ->
+                        CopyReceipt.sign(ring, id, "", own.party(), keys.identity(), Instant.now()))
+                .toList(),
+            Listener.SILENT);
+      } catch (ConfigException replaced) {
+        // A card proposes the change, and this requester's statements no longer count.
+      }
+    }
+  }
+
+  private NodeKeys.Sources requester() {
+    return NodeConfigReader.readClient(folder.clientConfig()).sources();
+  }
+
+  private Optional<String> sign(Supplier<NodeKeys.Sources> signer, String copy, String file) {
+    try (NodeKeys keys = NodeKeys.open(signer.get(), Clock.systemUTC())) {
+      return Optional.of(
+          CopyReceipt.sign(ring, copy, file, signer.get().party(), keys.identity(), Instant.now()));
+    } catch (ConfigException notHere) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean isListed(String copy) {
+    return ring.policy().custody().copy(copy).isPresent();
+  }
+
+  private Optional<List<String>> fetch(ApiClient api) throws InterruptedException {
+    if (ring.policy().custody().copies().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      byte[] answer = api.connections().get(PATH, Duration.ZERO);
+      return Optional.of(
+          Json.readIgnoringUnknown("api", answer, CopyReceipts.Listing.class).receipts());
+    } catch (ClientException unreachableOrEarlierRelease) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns why no coordinator took them, if so. */
+  private static Optional<String> send(List<String> receipts, List<CoordinatorConnection> lines)
+      throws InterruptedException {
+    String why = "this machine knows the address of none";
+    for (CoordinatorConnection line : lines) {
+      try {
+        for (String receipt : receipts) {
+          byte[] unused =
+              line.send(
+                  PATH + "?receipt=" + receipt,
+                  TIMEOUT,
+                  call -> call.POST(HttpRequest.BodyPublishers.noBody()));
+        }
+        return Optional.empty();
+      } catch (ClientException e) {
+        why = String.valueOf(e.getMessage());
+      }
+    }
+    return Optional.of(why);
+  }
+
+  /** No record has the API's address. Whoever answers must hold the coordinator's pinned key. */
+  private List<CoordinatorConnection> coordinators() throws IOException {
+    Map<String, Endpoint> apis = new LinkedHashMap<>();
+    if (!RingSites.names(ring).isEmpty()) {
+      ring.inForce(Role.COORDINATOR)
+          .forEach(one -> apis.put(one.name(), Site.usualApi(Endpoint.parse(one.address()))));
+    }
+    for (NodeConfig node : RingHome.nodes(folder, Listener.SILENT)) {
+      if (node.part() instanceof NodeConfig.CoordinatorPart coordinator) {
+        apis.put(node.node(), coordinator.api());
+      } else if (node.part() instanceof NodeConfig.ServicePart service) {
+        service.api().forEach(one -> apis.put(one.name(), one.api()));
+      }
+    }
+    try {
+      NodeConfigReader.readClient(folder.clientConfig())
+          .coordinators()
+          .forEach(one -> apis.put(one.name(), one.api()));
+    } catch (ConfigException noRequester) {
+      // The nodes' addresses remain.
+    }
+    return apis.entrySet().stream()
+        .map(
+            one ->
+                new CoordinatorConnection(
+                    one.getKey(),
+                    one.getValue().toString(),
+                    CardTls.pinnedBy(ring, one.getKey(), Clock.systemUTC())))
+        .toList();
+  }
+
+  private CopyReceipts kept() {
+    try {
+      return CopyReceipts.NONE.with(ring, Files.readAllLines(file(), StandardCharsets.ISO_8859_1));
+    } catch (IOException none) {
+      return CopyReceipts.NONE;
+    }
+  }
+
+  private CopyReceipts keep(List<String> more) {
+    CopyReceipts before = kept();
+    CopyReceipts all = before.with(ring, more);
+    try {
+      if (!all.texts().equals(before.texts())) {
+        PrivateFiles.replace(file(), String.join("\n", all.texts()) + "\n");
+      }
+    } catch (IOException readOnly) {
+      // The coordinator keeps them too.
+    }
+    return all;
+  }
+
+  private Path file() {
+    return folder.path().resolve("backup-receipts");
+  }
+}

@@ -1,0 +1,75 @@
+package io.countersign.protocol.internal.backup;
+
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/** Each signer's latest valid receipt of each copy. Immutable. */
+public final class CopyReceipts {
+  public static final CopyReceipts NONE = new CopyReceipts(List.of());
+
+  private static final Comparator<Signed> AGE =
+      Comparator.<Signed>comparingLong(one -> one.says.record())
+          .thenComparingLong(one -> one.says.time());
+
+  private record Signed(String text, CopyReceipt says) {}
+
+  /** The JSON of {@code GET /v1/backup-receipts}. */
+  public record Listing(List<String> receipts) {}
+
+  private final List<Signed> all;
+
+  private CopyReceipts(List<Signed> all) {
+    this.all = all;
+  }
+
+  /** Returns these receipts and the valid ones among further texts. */
+  public CopyReceipts with(Ring ring, Collection<String> texts) {
+    Map<List<String>, Signed> latest = new LinkedHashMap<>();
+    List<String> known = texts();
+    Stream.concat(
+            all.stream(),
+            texts.stream().filter(text -> !known.contains(text)).flatMap(text -> valid(text, ring)))
+        .forEach(
+            one ->
+                latest.merge(
+                    List.of(one.says.copy(), one.says.signer()), one, BinaryOperator.maxBy(AGE)));
+    return new CopyReceipts(List.copyOf(latest.values()));
+  }
+
+  private static Stream<Signed> valid(String text, Ring ring) {
+    try {
+      return Stream.of(new Signed(text, CopyReceipt.verified(text, ring)));
+    } catch (EvidenceException damagedOrOfFormerKey) {
+      return Stream.empty();
+    }
+  }
+
+  public List<String> texts() {
+    return all.stream().map(Signed::text).toList();
+  }
+
+  /** Returns true unless the copy has a receipt, or is a hot standby, which reports by itself. */
+  public boolean lacks(CopyState copy) {
+    return !copy.kind().equals(Custody.Copy.HOT_STANDBY)
+        && all.stream()
+            .filter(one -> one.says.copy().equals(copy.id()))
+            .max(AGE)
+            .filter(one -> !one.says.file().isEmpty())
+            .isEmpty();
+  }
+
+  /** Returns the state to show, which is current only if a file exists and can be opened. */
+  public CopyState judge(CopyState copy) {
+    return copy.restorable() && lacks(copy)
+        ? copy.with(CopyState.UNCONFIRMED, "no receipt says that its file exists")
+        : copy.byCards();
+  }
+}
