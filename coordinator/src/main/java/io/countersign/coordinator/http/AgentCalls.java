@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Authenticates approvers' API calls. The approver's card must have signed this exact call, for
@@ -25,6 +26,11 @@ import java.util.function.LongSupplier;
 final class AgentCalls {
   /** The header that holds the signed call. */
   static final String HEADER = "Countersign-Call";
+
+  /** The header that holds an administrator's pass: a signed call of {@link #PASS_TARGET}. */
+  static final String PASS = "Countersign-Proposer";
+
+  private static final String PASS_TARGET = "/proposer";
 
   /** A challenge is handed out for this long, and accepted for twice as long. */
   static final Duration CHALLENGE_LIFE = Duration.ofMinutes(1);
@@ -109,8 +115,31 @@ final class AgentCalls {
    *     that would tell a stranger who is an agent
    */
   String cardHolder(HttpRequest request) {
+    return holder(() -> authentic(request));
+  }
+
+  /**
+   * Authenticates an administrator who calls in place of a requester. Their pass serves for as long
+   * as its challenge, because a change takes many calls and a card may need a touch for each
+   * signature.
+   *
+   * @throws Problem as {@link #cardHolder}; {@code not-a-requester} if the card may not propose
+   */
+  String proposer(String pass) {
+    String name =
+        holder(
+            () -> {
+              AgentCall call = AgentCall.authentic(pass, setup.ring());
+              requireMatches(call, "GET", PASS_TARGET);
+              return call;
+            });
+    ClientIdentity.requireProposer(name, setup.ring());
+    return name;
+  }
+
+  private String holder(Supplier<AgentCall> authentic) {
     try {
-      AgentCall call = authentic(request);
+      AgentCall call = authentic.get();
       Set<String> unused = requireFresh(call);
       return call.agent();
     } catch (EvidenceException e) {
@@ -148,20 +177,20 @@ final class AgentCalls {
                         "call:missing",
                         "an agent's call must be signed by their card, in the header " + HEADER));
     AgentCall call = AgentCall.authentic(text, setup.ring());
-    requireMatches(call, request);
+    String query = request.getUri().rawQueryString().map(raw -> "?" + raw).orElse("");
+    requireMatches(call, request.method().value(), request.getUri().path() + query);
     return call;
   }
 
-  private void requireMatches(AgentCall call, HttpRequest request) {
+  private void requireMatches(AgentCall call, String method, String target) {
     check(
         call.ring().equals(setup.ring().genesis().hex())
             && call.coordinator().equals(setup.coordinator()),
         "call:coordinator",
         call.agent() + " called " + call.coordinator() + ", this is " + setup.coordinator());
-    String query = request.getUri().rawQueryString().map(text -> "?" + text).orElse("");
+
     check(
-        call.method().equals(request.method().value())
-            && call.target().equals(request.getUri().path() + query),
+        call.method().equals(method) && call.target().equals(target),
         "call:target",
         call.agent() + " signed a call for another method or path");
   }

@@ -5,6 +5,7 @@ import akka.http.javadsl.model.headers.TlsSessionInfo;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.request.CardRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
@@ -40,6 +41,14 @@ final class ClientIdentity {
         requireRequester(
             ring.party(name)
                 .orElseThrow(() -> Problem.notARequester("the ring has no party " + name)));
+  }
+
+  static void requireProposer(String name, Ring ring) {
+    if (CardRequests.proposer(ring, name).isEmpty()) {
+      throw Problem.notARequester(
+          name
+              + " may not propose: that takes a card that counts for the admin key, and records of version 5");
+    }
   }
 
   private static String requireRequester(Ring.Party party) {

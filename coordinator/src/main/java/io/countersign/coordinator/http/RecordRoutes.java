@@ -113,7 +113,9 @@ final class RecordRoutes {
     return show(sequence)
         .thenApply(
             answer -> {
-              if (TokenRoutes.bearerToken(request).isPresent()) {
+              if (request.getHeader(AgentCalls.PASS).isPresent()) {
+                ClientIdentity.requireProposer(requester, setup.ring());
+              } else if (TokenRoutes.bearerToken(request).isPresent()) {
                 ClientIdentity.requireRequester(requester, setup.ring());
               } else {
                 String unused = ClientIdentity.requester(request, setup.ring());

@@ -190,6 +190,14 @@ final class Routes {
               authenticated(
                   request, job.requester(), answers::bounded, () -> jobs.routes(request, job)));
     }
+    Optional<String> proposer =
+        request.getHeader(AgentCalls.PASS).map(pass -> calls.proposer(pass.value()));
+    if (proposer.isPresent()) {
+      String name = proposer.get();
+      return handleExceptions(
+          problems.handler(request, () -> name),
+          () -> authenticated(request, name, answers::bounded, () -> v1(request, name)));
+    }
     boolean token = TokenRoutes.bearerToken(request).isPresent();
     if (!token
         && sealed.isPresent()

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Ring.Party;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.evidence.internal.request.CardRequests;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -81,8 +82,9 @@ final class KeySets {
 
   /**
    * Validates the keys of a later record, skipping unchanged ones. An added key needs the signature
-   * of the party that requested it and a receipt from each of its devices. A {@link KeyRevision}
-   * needs the key's own signature, and a later epoch a pending order and its acknowledgements.
+   * of the party or card that requested it and a receipt from each of its devices. A {@link
+   * KeyRevision} needs the key's own signature, and a later epoch a pending order and its
+   * acknowledgements.
    *
    * @param before the preceding record; {@link RingSuccession} defines what may change
    * @param changed the names of agents with a new or changed registration
@@ -116,7 +118,7 @@ final class KeySets {
         sets.put(KeyRevision.apply(known.get(i), entry.record()));
       } else {
         Jws jws = parse(entry);
-        sets.requireSignedByParty(jws);
+        sets.requireSignedByRequester(jws, new Ring(before));
         // Check the receipts first, because validating the public records is slow.
         sets.requireHeld(before.record.ring(), read(jws), entry);
         sets.add(entry);
@@ -204,6 +206,16 @@ final class KeySets {
       throw new EvidenceException("ring-record", "no key set named " + RingRecord.SWA);
     }
     return swa;
+  }
+
+  private void requireSignedByRequester(Jws jws, Ring before) {
+    agents.stream()
+        .filter(one -> one.serial().equals(jws.keyId()))
+        .findFirst()
+        .flatMap(one -> CardRequests.proposer(before, one.name()))
+        .ifPresentOrElse(
+            card -> jws.verify("RS256", card.serial(), card::verify, "key-record:signature"),
+            () -> requireSignedByParty(jws));
   }
 
   private void requireSignedByParty(Jws jws) {

@@ -174,6 +174,16 @@ public final class RingChange {
     Jws signed =
         Jws.sign(
             "ES256", KeyRecord.TYPE, asking.publicKey().serial(), Json.write(record), asking::sign);
+    return addKey(signed, families, holders, entitled);
+  }
+
+  /** Adds a key whose metadata the requesting party or an administrator's card has signed. */
+  public RingChange addKey(
+      Jws signed,
+      List<PublicRecordEntry> families,
+      List<String> holders,
+      Collection<String> entitled) {
+    KeyRecord record = KeySets.read(signed);
     RingRecord.KeyEntry entry = new RingRecord.KeyEntry(signed.text(), families, holders, false);
     if (record.name().equals(RingRecord.SWA)) {
       keys.set(names.indexOf(RingRecord.SWA), entry);
@@ -189,7 +199,7 @@ public final class RingChange {
               agent.node().isEmpty() && !record.quorums().containsKey(agent.device());
           return agent.entitled(record.name(), entitled.contains(agent.name()) && !elsewhere);
         });
-    grantToAsking(record.name(), asking.publicKey().serial());
+    grantToAsking(record.name(), signed.keyId());
     // A new admin key has its own quorums.
     policy
         .key(record.name())

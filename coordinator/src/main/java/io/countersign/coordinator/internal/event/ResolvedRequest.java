@@ -404,8 +404,7 @@ public final class ResolvedRequest {
   private static boolean hasFormerCard(Jws jws, SigningRequest request, Ring ring) {
     return CardRequests.isSignedByCard(jws)
         && CardRequests.cardOf(ring, request.requester())
-            .filter(
-                card -> card.serial().equals(jws.keyId()) && card.notAfter() >= request.notAfter())
+            .filter(card -> card.serial().equals(jws.keyId()) && CardRequests.lasts(card, request))
             .isEmpty();
   }
 

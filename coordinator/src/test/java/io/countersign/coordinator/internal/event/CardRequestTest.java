@@ -9,6 +9,8 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.quorum.Quorum;
+import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
@@ -159,6 +161,61 @@ class CardRequestTest {
     assertThat(ResolvedRequest.reread(signed.jws().text(), ring)).isEqualTo(signed);
     assertThatThrownBy(() -> SignedRequest.verified(signed.jws().text(), ring))
         .hasMessageContaining("no card may sign");
+  }
+
+  @Test
+  void anAdministratorProposesOnceTheRingIsUpgradedAndAsksForNothingElse() {
+    assertThatThrownBy(() -> proposed("bo", "bo", "admin"))
+        .hasMessageContaining("no card may sign");
+    people.upgrade(ring);
+    proposed("bo", "bo", "admin").requireRequesterIn(ring);
+    proposed("bo", "bo", "unlock").requireRequesterIn(ring);
+    assertThatThrownBy(() -> proposed("cy", "bo", "admin"))
+        .hasMessageContaining("request:signature");
+    for (String purpose : List.of("document", "x509", "crl", "grant", "batch", "unwrap")) {
+      assertThatThrownBy(() -> proposed("bo", "bo", purpose))
+          .hasMessageContaining("only proposes changes");
+    }
+    assertThat(RequesterRights.hasKey(ring.policy(), "bo", TestRing.MAIN)).isFalse();
+  }
+
+  @Test
+  void aProposerUnlocksAKeyButDoesNotGiveItsConsent() {
+    people.upgrade(ring);
+    assertThat(Quorum.isOwn(ring, proposed("bo", "bo", "admin").request(), "bo")).isTrue();
+    assertThat(Quorum.isOwn(ring, proposed("bo", "bo", "unlock").request(), "bo")).isFalse();
+  }
+
+  @Test
+  void aProposalEndsWhenItsCardIsRevoked() {
+    people.upgrade(ring);
+    SignedRequest signed = proposed("bo", "bo", "admin");
+    people.take(ring, RingChange.of(ring).revoke("bo"));
+    assertThatThrownBy(() -> SignedRequest.verified(signed.jws().text(), ring))
+        .hasMessageContaining("no card may sign");
+    assertThat(ResolvedRequest.reread(signed.jws().text(), ring)).isEqualTo(signed);
+  }
+
+  private SignedRequest proposed(String signer, String name, String purpose) {
+    SigningRequest like =
+        TestPurposes.request(made, TestRing.MAIN, purpose, "a.bin", DOCUMENT, Instant.now())
+            .request();
+    var request =
+        new SigningRequest(
+            like.v(),
+            like.key(),
+            purpose,
+            like.alg(),
+            like.mode(),
+            like.digest(),
+            like.size(),
+            like.name(),
+            like.form(),
+            name,
+            like.notBefore(),
+            like.notAfter(),
+            like.nonce());
+    return SignedRequest.verified(people.request(ring, signer, request).jws().text(), ring);
   }
 
   private void link(String person) {

@@ -53,6 +53,7 @@ public final class CoordinatorConnection {
   private final String base;
   private final int maxAnswer;
   private final Function<HttpRequest, List<String>> jobCall;
+  private final @Nullable Relay relay;
   private volatile WebClient http;
 
   /** Prepares the connection to the named coordinator, whose API listens at {@code host:port}. */
@@ -69,6 +70,7 @@ public final class CoordinatorConnection {
     this.parameters = tls.parameters();
     this.base = "https://" + address;
     this.maxAnswer = MAX_ANSWER;
+    this.relay = null;
     this.jobCall = request -> List.of();
     this.http = http(tls.context());
   }
@@ -94,9 +96,29 @@ public final class CoordinatorConnection {
     this.maxAnswer = maxAnswer;
     this.coordinator = coordinator;
     this.requester = null;
+    this.relay = null;
     this.parameters = new SSLParameters(null, new String[] {"TLSv1.3"});
     this.base = "https://" + address;
     this.http = http(tls);
+  }
+
+  /** Prepares a connection to the same coordinator, whose calls a relay sends. */
+  public CoordinatorConnection(CoordinatorConnection to, Relay relay) {
+    this.coordinator = to.coordinator;
+    this.requester = null;
+    this.parameters = to.parameters;
+    this.base = to.base;
+    this.maxAnswer = to.maxAnswer;
+    this.jobCall = to.jobCall;
+    this.http = to.http;
+    this.relay = relay;
+  }
+
+  /** A sender that adds its own credentials to each call. */
+  @FunctionalInterface
+  public interface Relay {
+    byte[] send(String target, Duration timeout, UnaryOperator<HttpRequest.Builder> complete)
+        throws InterruptedException;
   }
 
   private record Requester(Ring ring, TlsKeys keys, RecordFiles records, RingTls tls) {}
@@ -122,6 +144,9 @@ public final class CoordinatorConnection {
    */
   public byte[] send(String target, Duration timeout, UnaryOperator<HttpRequest.Builder> complete)
       throws InterruptedException {
+    if (relay != null) {
+      return relay.send(target, timeout, complete);
+    }
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(PinnedOrigin.routed(base) + target));
     HttpRequest.Builder whole = complete.apply(request.timeout(timeout));

@@ -2,6 +2,8 @@ package io.countersign.client.internal;
 
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -53,7 +55,7 @@ public final class PendingRequests {
   private final Path directory;
   private final Ring ring;
   private final String requester;
-  private final IdentitySigner identity;
+  private final Author author;
   private final @Nullable JobTokens job;
   private final Clock clock;
   private final SecureRandom random = new SecureRandom();
@@ -123,11 +125,40 @@ public final class PendingRequests {
       IdentitySigner identity,
       @Nullable JobTokens job,
       Clock clock) {
+    this(
+        directory,
+        ring,
+        requester,
+        new Author("ES256", identity.publicKey().serial(), identity::sign),
+        job,
+        clock);
+  }
+
+  /** Creates the requests that an administrator's card signs. */
+  public PendingRequests(
+      Path directory, Ring ring, Ring.Agent person, Jws.Signer card, Clock clock) {
+    this(directory, ring, person.name(), new Author("RS256", person.serial(), card), null, clock);
+  }
+
+  private record Author(String algorithm, String serial, Jws.Signer key) {
+    SignedRequest sign(SigningRequest request) {
+      Jws jws = Jws.sign(algorithm, SigningRequest.TYPE, serial, Json.write(request), key);
+      return new SignedRequest(jws, request, jws.payloadSha256());
+    }
+  }
+
+  private PendingRequests(
+      Path directory,
+      Ring ring,
+      String requester,
+      Author author,
+      @Nullable JobTokens job,
+      Clock clock) {
     this.job = job;
     this.directory = directory;
     this.ring = ring;
     this.requester = requester;
-    this.identity = identity;
+    this.author = author;
     this.clock = clock;
   }
 
@@ -272,13 +303,13 @@ public final class PendingRequests {
   /** Signs a request as this requester, without storing it. */
   SignedRequest sign(SigningRequest request) {
     return job != null
-        ? JobRequests.sign(request, job.credential(), identity::sign)
-        : SignedRequest.sign(request, identity.publicKey().serial(), identity::sign);
+        ? JobRequests.sign(request, job.credential(), author.key())
+        : author.sign(request);
   }
 
   /** Returns this requester's statement that a batch or grant ends now. */
   String endOf(SignedRequest mandate) {
-    return MandateEnd.sign(mandate, identity.publicKey().serial(), identity::sign);
+    return MandateEnd.sign(mandate, author.serial(), author.key());
   }
 
   /**

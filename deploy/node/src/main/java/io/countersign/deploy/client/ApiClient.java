@@ -65,6 +65,11 @@ public final class ApiClient {
                 .toList());
   }
 
+  /** Creates a client over existing connections. The type is internal. */
+  public ApiClient(Coordinators coordinators) {
+    this.coordinators = coordinators;
+  }
+
   /** The most requests that a coordinator lists. */
   private static final int REQUESTS_MAX = 1000;
 

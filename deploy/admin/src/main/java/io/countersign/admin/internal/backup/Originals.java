@@ -83,7 +83,7 @@ final class Originals {
       throws IOException {
     List<String> satellites = ring.guard(device).map(GuardPolicy::satellites).orElse(List.of());
     List<String> off = new ArrayList<>();
-    IdentitySigner identity = session.keys().identity();
+    IdentitySigner identity = session.requester().identity();
     for (String satellite : satellites) {
       Instant now = Clock.systemUTC().instant();
       SatelliteOrder question =

@@ -2,8 +2,13 @@ package io.countersign.admin.internal.change;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.session.Proposer;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,23 +20,44 @@ import java.util.Optional;
  * @param replacesPending cancels this requester's other changes that still wait
  * @param isNotLocal asks the admin key's usual quorums, even for a change within a local class
  * @param note the reason that every request of the change carries, or empty
+ * @param proposer the administrator who asks; empty for this machine's requester
  */
 public record ChangeSettings(
     Duration timeout,
     Optional<Duration> validFor,
     boolean replacesPending,
     boolean isNotLocal,
-    String note) {
+    String note,
+    Optional<Proposer> proposer) {
   private static final Duration SHORTEST = Duration.ofHours(1);
   private static final Duration FOR_PEOPLE = Duration.ofDays(4);
   private static final Duration LONGEST = Duration.ofSeconds(AdminDocument.MAX_VALIDITY_SECONDS);
+
+  public ChangeSettings(
+      Duration timeout,
+      Optional<Duration> validFor,
+      boolean replacesPending,
+      boolean isNotLocal,
+      String note) {
+    this(timeout, validFor, replacesPending, isNotLocal, note, Optional.empty());
+  }
 
   public static ChangeSettings waiting(Duration timeout) {
     return new ChangeSettings(timeout, Optional.empty(), false, false, "");
   }
 
   public ChangeSettings withNote(String text) {
-    return new ChangeSettings(timeout, validFor, replacesPending, isNotLocal, text);
+    return new ChangeSettings(timeout, validFor, replacesPending, isNotLocal, text, proposer);
+  }
+
+  public ChangeSettings by(Optional<Proposer> other) {
+    return new ChangeSettings(timeout, validFor, replacesPending, isNotLocal, note, other);
+  }
+
+  Session open(RingFolder folder, Listener listener) throws IOException, InterruptedException {
+    return proposer.isPresent()
+        ? Session.of(proposer.get(), listener)
+        : Session.uncached(folder, listener);
   }
 
   /**

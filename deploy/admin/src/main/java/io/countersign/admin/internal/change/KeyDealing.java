@@ -214,7 +214,7 @@ public final class KeyDealing {
       if (!DealtKeys.isIn(session.ring(), key.record())) {
         requireStaying(key.record(), session.ring());
         change.addKey(
-            key.record(), key.families(), key.holders(), key.agents(), session.keys().identity());
+            session.keys().vouchFor(key.record()), key.families(), key.holders(), key.agents());
         added.add(key.record().name());
       }
     }

@@ -87,7 +87,7 @@ public final class RingUpdater implements AutoCloseable {
   /** Opens the requester's keys and fetches the records that it lacks. */
   public static RingUpdater open(RingFolder folder, ChangeSettings asked, Listener listener)
       throws IOException, InterruptedException {
-    RingUpdater updater = new RingUpdater(Session.uncached(folder, listener), folder, asked);
+    RingUpdater updater = new RingUpdater(asked.open(folder, listener), folder, asked);
     boolean fetched = false;
     try {
       updater.delivery.fetch();

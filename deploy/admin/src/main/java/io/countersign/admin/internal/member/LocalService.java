@@ -99,7 +99,7 @@ public final class LocalService {
     if (Files.notExists(policyFile())) {
       PrivateFiles.create(policyFile(), text);
     }
-    Attachments attachments = new Attachments(updater.session().access().coordinators());
+    Attachments attachments = new Attachments(updater.session().api().connections());
     Octets content = Octets.of(text.getBytes(StandardCharsets.UTF_8));
     if (updater.ring().formatVersion() >= AccessPolicy.RECORD_VERSION) {
       attachments.put(content);

@@ -41,6 +41,7 @@ public record ServiceLocator(String node, @Nullable URI url, @Nullable Path trus
     try (Session session = Session.open(ring)) {
       TlsIdentity own =
           session
+              .requester()
               .keys()
               .tls()
               .inForce(session.ring())

@@ -165,7 +165,7 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
   }
 
   private static Attachments attachments(RingUpdater updater) {
-    return new Attachments(updater.session().access().coordinators());
+    return new Attachments(updater.session().api().connections());
   }
 
   private static String decoded(Octets text) {

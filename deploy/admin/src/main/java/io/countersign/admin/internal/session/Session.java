@@ -1,5 +1,7 @@
 package io.countersign.admin.internal.session;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.PendingRequests;
@@ -10,7 +12,6 @@ import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -18,28 +19,39 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A requester's open keys and connection to the coordinator. {@link #close()} erases the identity
- * key.
+ * The connection of a requester, or of an administrator's card, to the coordinator. {@link
+ * #close()} erases the identity key or closes the card.
  */
 public final class Session implements SigningSession {
-  private final ClientConfig config;
-  private final NodeKeys keys;
+  private final Config config;
+  private final Credentials keys;
   private final ApiClient api;
   private final Clock clock;
   private final Listener listener;
   private @Nullable RingAccess access;
 
+  /** The name under which a session asks, whom it calls, and where it keeps unfinished work. */
+  public record Config(
+      String requester, List<ClientConfig.Coordinator> coordinators, Path folder) {}
+
   private Session(ClientConfig config, NodeKeys keys, Clock clock, Listener listener) {
+    this(
+        new Config(config.requester(), config.coordinators(), config.folder()),
+        new RequesterCredentials(config, keys, clock),
+        clock,
+        listener);
+  }
+
+  private Session(Config config, Credentials keys, Clock clock, Listener listener) {
     this.listener = listener;
     this.config = config;
     this.keys = keys;
     this.clock = clock;
-    this.api = new ApiClient(config, keys, clock);
+    this.api = keys.connect();
   }
 
   /** Opens a session that reports no progress. */
@@ -61,7 +73,34 @@ public final class Session implements SigningSession {
     return new Session(config, NodeKeys.open(config.sources(), clock), clock, listener);
   }
 
-  public ClientConfig config() {
+  /** Opens the session of an administrator's card, with current records. */
+  public static Session of(Proposer proposer, Listener listener)
+      throws IOException, InterruptedException {
+    CardCredentials card = CardCredentials.open(proposer, listener);
+    List<ClientConfig.Coordinator> coordinators =
+        proposer.connection().coordinators().stream()
+            .map(one -> new ClientConfig.Coordinator(one.name(), one.api()))
+            .toList();
+    return new Session(
+        new Config(card.person().name(), coordinators, card.folder()),
+        card,
+        Clock.systemUTC(),
+        listener);
+  }
+
+  /** Returns the requester's own keys, and fails for a card. */
+  public RequesterCredentials requester() {
+    if (keys instanceof RequesterCredentials own) {
+      return own;
+    }
+    throw new AdminException(Reason.LOCAL, "a card only proposes changes: run this as a requester");
+  }
+
+  public boolean isByCard() {
+    return keys instanceof CardCredentials;
+  }
+
+  public Config config() {
     return config;
   }
 
@@ -79,13 +118,13 @@ public final class Session implements SigningSession {
     return keys.ring();
   }
 
-  public NodeKeys keys() {
+  public Credentials keys() {
     return keys;
   }
 
   /** Returns a new connection that uses the TLS keys of the current configuration record. */
   public ApiClient newConnection() {
-    return new ApiClient(config, keys, clock);
+    return keys.connect();
   }
 
   /** Opens a session whose configuration records are current. */
@@ -107,17 +146,7 @@ public final class Session implements SigningSession {
   @Override
   public RingAccess access() {
     if (access == null) {
-      Map<String, String> addresses = new LinkedHashMap<>();
-      config.coordinators().forEach(one -> addresses.put(one.name(), one.api().toString()));
-      access =
-          new RingAccess(
-              config.folder(),
-              config.requester(),
-              addresses,
-              keys.ring(),
-              new RecordFiles(keys.records().file(0)),
-              keys.tls(),
-              keys.identity());
+      access = requester().access();
     }
     return access;
   }
@@ -138,12 +167,7 @@ public final class Session implements SigningSession {
   }
 
   public PendingRequests requests() {
-    return new PendingRequests(
-        config.folder().resolve("requests"),
-        keys.ring(),
-        config.requester(),
-        keys.identity(),
-        clock);
+    return keys.requests();
   }
 
   @Override

@@ -55,7 +55,8 @@ public final class CardCalls {
     return CheckCodes.ofRefusal(String.valueOf(refusal.getMessage())).equals("call:replayed");
   }
 
-  private byte[] sendOnce(CoordinatorConnection line, String target, String evidence, Duration wait)
+  /** Signs a call for the coordinator's current challenge. */
+  String sign(CoordinatorConnection line, String target, String evidence)
       throws InterruptedException {
     byte[] nonce = new byte[NONCE_OCTETS];
     random.nextBytes(nonce);
@@ -74,7 +75,12 @@ public final class CardCalls {
             evidence.isEmpty()
                 ? ""
                 : Octets.of(evidence.getBytes(StandardCharsets.UTF_8)).sha256().hex());
-    String signed = call.sign(card.serial(), card::sign);
+    return call.sign(card.serial(), card::sign);
+  }
+
+  private byte[] sendOnce(CoordinatorConnection line, String target, String evidence, Duration wait)
+      throws InterruptedException {
+    String signed = sign(line, target, evidence);
     return line.send(
         target,
         CoordinatorConnection.ANSWER.plus(wait),

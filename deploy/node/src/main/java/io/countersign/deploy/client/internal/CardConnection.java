@@ -96,21 +96,38 @@ public final class CardConnection {
 
   /** Runs a call on the serving coordinator, over a connection that the ring's record pins. */
   public synchronized <T> T call(Coordinators.Call<T> call) throws InterruptedException {
-    return explained(
-        any -> {
-          CoordinatorConnection line =
-              pinned.computeIfAbsent(
-                  entry(any),
-                  one -> connect(one, CardTls.pinnedBy(ring(), one.name(), Clock.systemUTC())));
-          try {
-            return call.on(line);
-          } catch (ClientException e) {
-            if (!isUnpinned(e) || fetch(any) == 0) {
-              throw e;
-            }
-            return call.on(line);
-          }
-        });
+    return explained(any -> onPinned(any, call));
+  }
+
+  /** Returns connections on which an administrator's card stands in for a requester. */
+  public Coordinators asProposer() {
+    return new Coordinators(failover.connections().stream().map(this::withPass).toList());
+  }
+
+  private CoordinatorConnection withPass(CoordinatorConnection any) {
+    ProposerPass pass = new ProposerPass(calls);
+    return new CoordinatorConnection(
+        any,
+        (target, timeout, complete) ->
+            onPinned(any, line -> pass.send(line, target, timeout, complete)));
+  }
+
+  private <T> T onPinned(CoordinatorConnection any, Coordinators.Call<T> call)
+      throws InterruptedException {
+    CoordinatorConnection line = pinnedLine(any);
+    try {
+      return call.on(line);
+    } catch (ClientException e) {
+      if (!isUnpinned(e) || fetch(any) == 0) {
+        throw e;
+      }
+      return call.on(line);
+    }
+  }
+
+  private synchronized CoordinatorConnection pinnedLine(CoordinatorConnection any) {
+    return pinned.computeIfAbsent(
+        entry(any), one -> connect(one, CardTls.pinnedBy(ring(), one.name(), Clock.systemUTC())));
   }
 
   private int fetchFirst(CoordinatorConnection any) throws InterruptedException {
@@ -125,7 +142,7 @@ public final class CardConnection {
   }
 
   /** Returns the number of new records. */
-  private int fetch(CoordinatorConnection line) throws InterruptedException {
+  private synchronized int fetch(CoordinatorConnection line) throws InterruptedException {
     int before = cache.size();
     try {
       while (true) {

@@ -141,10 +141,16 @@ public record Quorum(
 
   /** Returns true if a person does not count for a request because they control its requester. */
   public static boolean isOwn(Ring ring, SigningRequest request, String person) {
-    return ring.policy()
-            .requester(request.requester())
-            .filter(r -> r.person().equals(person))
-            .isPresent()
+    // A lock may need every card that is left, and opening it signs nothing.
+    boolean proposes =
+        request.requester().equals(person)
+            && ring.policy().person(person).isPresent()
+            && RequestKind.of(request) != RequestKind.UNLOCK;
+    return (proposes
+            || ring.policy()
+                .requester(request.requester())
+                .filter(r -> r.person().equals(person))
+                .isPresent())
         && !ring.settings(request.key()).selfApproval();
   }
 

@@ -10,18 +10,23 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.change.Renewal;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.internal.member.MemberCertificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * The rules for requests that a person signs in the web console. From record version 4, the card of
- * a requester's linked person may sign in place of the requester's identity key.
+ * a requester's linked person may sign in place of the requester's identity key. From version 5, an
+ * administrator's card proposes changes under the person's own name.
  */
 public final class CardRequests {
   private static final String ALGORITHM = "RS256";
   private static final Set<String> PURPOSES = Set.of(Purposes.DOCUMENT, "cms", "x509", "crl");
+  private static final Set<String> FOR_CHANGES = Set.of(Purposes.ADMIN, Purposes.UNLOCK);
 
   private CardRequests() {}
 
@@ -46,7 +51,28 @@ public final class CardRequests {
         .map(AccessPolicy.Requester::person)
         .filter(person -> isEligible(ring.policy(), person))
         .flatMap(ring::agent)
+        .filter(card -> !ring.revokes(card))
+        .or(() -> proposer(ring, requester));
+  }
+
+  /** Returns a person's card if it may propose changes, because it counts for the admin key. */
+  public static Optional<Ring.Agent> proposer(Ring ring, String name) {
+    return ring.policy()
+        .person(name)
+        .filter(person -> Feature.CARD_PROPOSALS.in(ring.formatVersion()))
+        .filter(person -> ring.policy().delegations().role(name).isEmpty())
+        .flatMap(
+            person ->
+                ring.record().agentsFor(RingRecord.SWA).stream()
+                    .filter(one -> one.name().equals(name) && !one.revoked())
+                    .findFirst())
+        .flatMap(one -> ring.agent(name, one.device()))
         .filter(card -> !ring.revokes(card));
+  }
+
+  /** Returns true if a card lasts as long as its request. An expired one may ask for a renewal. */
+  public static boolean lasts(Ring.Agent card, SigningRequest request) {
+    return request.notAfter() <= card.notAfter() || Renewal.admitsExpired(request);
   }
 
   /** Returns true if the card with this serial may sign for a requester now. */
@@ -93,12 +119,17 @@ public final class CardRequests {
                         "no card may sign for the requester %s: link a person with 'countersign member rights'"
                             .formatted(request.requester())));
     signed.jws().verify(ALGORITHM, card.serial(), card::verify, "request:signature");
-    if (!PURPOSES.contains(request.purpose()) || request.key().equals(RingRecord.SWA)) {
+    if (card.name().equals(request.requester())) {
+      if (!FOR_CHANGES.contains(request.purpose()) && !MemberCertificate.isRequested(request)) {
+        throw new EvidenceException(
+            "request:rights", "a card only proposes changes: ask as a requester");
+      }
+    } else if (!PURPOSES.contains(request.purpose()) || request.key().equals(RingRecord.SWA)) {
       throw new EvidenceException(
           "request:rights",
           "a card requests only signatures of files, X.509 certificates and CRLs: use the requester's own directory");
     }
-    if (request.notAfter() > card.notAfter()) {
+    if (!lasts(card, request)) {
       throw new EvidenceException(
           "request:rights",
           "the card of %s expires before the request: run 'countersign ring renew --all'"

@@ -4,7 +4,10 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 
-/** Says what a requester may ask for. One without a policy entry may use every key. */
+/**
+ * Says what a requester may ask for. One without a policy entry may use every key. A person who
+ * proposes with a card has the admin key, and may ask to unlock any key.
+ */
 public final class RequesterRights {
   private RequesterRights() {}
 
@@ -14,12 +17,17 @@ public final class RequesterRights {
    */
   public static boolean allow(AccessPolicy policy, SigningRequest request) {
     return hasKey(policy, request.requester(), request.key())
+        || (RequestKind.of(request) == RequestKind.UNLOCK
+            && policy.person(request.requester()).isPresent())
         || (RequestKind.of(request) == RequestKind.ADMIN
             && hasKey(policy, request.requester(), RingRecord.SWA));
   }
 
   /** Returns true if the requester has the right for a key. */
   public static boolean hasKey(AccessPolicy policy, String requester, String key) {
-    return policy.requester(requester).map(rights -> rights.keys().contains(key)).orElse(true);
+    return policy
+        .requester(requester)
+        .map(rights -> rights.keys().contains(key))
+        .orElseGet(() -> key.equals(RingRecord.SWA) || policy.person(requester).isEmpty());
   }
 }

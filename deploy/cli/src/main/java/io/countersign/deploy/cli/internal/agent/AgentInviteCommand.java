@@ -70,7 +70,7 @@ final class AgentInviteCommand implements Callable<Integer> {
     String host = choice.node();
     if (choice.isNew()) {
       Console.say("no approvers' node here may serve " + name + ", so the ring gets " + host);
-      int exit = FailureHandler.exit(nodes.add(host, change.settings()).outcome()).code();
+      int exit = FailureHandler.exit(nodes.add(host, change.settings(options)).outcome()).code();
       if (exit != ExitCode.DONE.code()) {
         if (options.json()) {
           Console.json(Map.of("exit", exit, "node", host));

@@ -118,7 +118,13 @@ public final class BackupCommand implements Callable<Integer> {
         accept ? BackupPlan.WordsCheck.NONE : (maker, read) -> words.require(maker, read, answers);
     Listener listener = change.confirmation().listener(options.isNonInteractive());
     return options.report(
-        Backups.take(options.existing(), change.settings(), listener, plan, output.path(), check)
+        Backups.take(
+                change.folder(options),
+                change.settings(options),
+                listener,
+                plan,
+                output.path(),
+                check)
             .change());
   }
 

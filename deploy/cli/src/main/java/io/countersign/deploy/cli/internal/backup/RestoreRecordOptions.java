@@ -3,7 +3,7 @@ package io.countersign.deploy.cli.internal.backup;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.backup.RestoreRecord;
 import io.countersign.admin.internal.backup.Ticket;
-import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.ChangeTerms;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 /** The options of the record that lists restores. */
 final class RestoreRecordOptions {
-  @Mixin private ChangeOptions change = new ChangeOptions();
+  @Mixin private ChangeTerms change = new ChangeTerms();
 
   @Option(
       names = "--no-refresh",

@@ -54,8 +54,8 @@ public final class ConnectionCommand implements Callable<Integer> {
                   OutputFile.Existing.forced(force),
                   List.of(
                       options.folder().clientConfig(),
-                      session.config().recordFile(),
-                      session.config().identity()))
+                      session.keys().records().file(0),
+                      session.requester().config().identity()))
               .apartFromJson(options.json());
       RecordSync.refresh(session);
       ConnectionFile file = ConnectionFile.of(session.ring(), session.config().coordinators());

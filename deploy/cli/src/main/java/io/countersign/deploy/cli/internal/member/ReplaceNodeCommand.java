@@ -4,7 +4,10 @@ import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.device.RebuildOrder;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.member.NodeReplacement;
+import io.countersign.admin.internal.member.RequesterReplacement;
 import io.countersign.admin.internal.party.RebuildRequest;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.inbox.ConnectionCommand;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -14,6 +17,7 @@ import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,7 +33,9 @@ import picocli.CommandLine.Parameters;
           + " new' with the same name and role. The former keys stop working at once. For a"
           + " device, use 'countersign device replace'.",
       "With the file of 'countersign node rebuild', one record replaces all that a host has lost.",
+      "With --local and an administrator's card, this machine becomes a requester that was lost.",
       "Example: countersign node replace agents-1.join",
+      "Example: countersign node replace operator --local --card ada.card --connection team.connection",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -42,7 +48,10 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
 
   @Mixin private NodeOptions settings = new NodeOptions();
 
-  @Parameters(paramLabel = "FILE", description = "The join request, or with --local the name.")
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..1",
+      description = "The join request, or with --local the name (default: the only requester).")
   private String file = "";
 
   @Option(names = "--force", description = "Change the only coordinator although nodes are down.")
@@ -50,10 +59,18 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (file.isEmpty() && !handover.isLocal()) {
+      throw new CommandFailure(ExitCode.LOCAL, "give the join request FILE, or --local");
+    }
     if (!handover.isLocal() && RebuildRequest.isIn(Path.of(file))) {
       return rebuild();
     }
     try (RingUpdater updater = change.open(options)) {
+      Optional<RequesterReplacement> requester =
+          handover.isLocal() ? RequesterReplacement.of(updater.ring(), file) : Optional.empty();
+      if (requester.isPresent()) {
+        return options.report(requester.get().apply(updater, options.home()));
+      }
       return options.report(
           new NodeReplacement(file, settings.settings(), force)
               .apply(updater, options.home(), handover.settings(options)));

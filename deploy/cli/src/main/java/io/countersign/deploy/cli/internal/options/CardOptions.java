@@ -62,6 +62,11 @@ public final class CardOptions {
     }
   }
 
+  /** Returns true if the card is not merely that of the environment. */
+  boolean isTyped() {
+    return isGiven() && !card.equals(System.getenv("COUNTERSIGN_CARD"));
+  }
+
   public boolean isGiven() {
     return !isNone(card);
   }

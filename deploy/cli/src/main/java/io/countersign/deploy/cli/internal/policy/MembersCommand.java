@@ -1,10 +1,12 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.policy.Overview;
 import io.countersign.admin.internal.policy.OverviewText;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.SafeText;
@@ -24,10 +26,11 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true)
 public final class MembersCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ProposerOptions who = new ProposerOptions();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (Session session = Session.open(options.existing())) {
+    try (Session session = who.open(options, Listener.SILENT)) {
       RecordSync.fetch(session);
       print(Overview.of(session.ring()), options);
     }

@@ -5,6 +5,7 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.unlock.Unlocking;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.NoteOption;
+import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Parameters;
 public final class UnlockCommand implements Callable<Integer> {
 
   @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ProposerOptions who = new ProposerOptions();
 
   @Parameters(paramLabel = "KEY", description = "The key.")
   private String key = "";
@@ -48,7 +50,7 @@ public final class UnlockCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (Session session = Session.open(options.existing(), Console::say)) {
+    try (Session session = who.open(options, Console::say)) {
       RecordSync.refresh(session);
       Unlocking.Result result = new Unlocking(session, key).run(note.text(), wait);
       int exit = FailureHandler.exit(result.outcome()).code();

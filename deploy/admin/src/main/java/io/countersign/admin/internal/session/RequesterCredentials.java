@@ -1,0 +1,74 @@
+package io.countersign.admin.internal.session;
+
+import io.countersign.client.internal.PendingRequests;
+import io.countersign.client.internal.RingAccess;
+import io.countersign.deploy.client.ApiClient;
+import io.countersign.deploy.config.ClientConfig;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.config.internal.RecordFiles;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
+import java.time.Clock;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The open keys of a requester's directory. */
+public record RequesterCredentials(ClientConfig config, NodeKeys keys, Clock clock)
+    implements Credentials {
+  @Override
+  public Ring ring() {
+    return keys.ring();
+  }
+
+  @Override
+  public RecordFolder records() {
+    return keys.records();
+  }
+
+  @Override
+  public ApiClient connect() {
+    return new ApiClient(config, keys, clock);
+  }
+
+  @Override
+  public PendingRequests requests() {
+    return new PendingRequests(
+        config.folder().resolve("requests"), ring(), config.requester(), identity(), clock);
+  }
+
+  public IdentitySigner identity() {
+    return keys.identity();
+  }
+
+  RingAccess access() {
+    Map<String, String> addresses = new LinkedHashMap<>();
+    config.coordinators().forEach(one -> addresses.put(one.name(), one.api().toString()));
+    return new RingAccess(
+        config.folder(),
+        config.requester(),
+        addresses,
+        ring(),
+        new RecordFiles(records().file(0)),
+        keys.tls(),
+        identity());
+  }
+
+  @Override
+  public Jws vouchFor(KeyRecord key) {
+    return Jws.sign(
+        "ES256",
+        KeyRecord.TYPE,
+        identity().publicKey().serial(),
+        Json.write(key),
+        identity()::sign);
+  }
+
+  @Override
+  public void close() {
+    keys.close();
+  }
+}

@@ -1,0 +1,132 @@
+package io.countersign.admin.internal.session;
+
+import io.countersign.client.ClientException;
+import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.deploy.config.ClientConfig;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.tls.CardTls;
+import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The state of this machine's requester, if it may be lost, damaged or an old copy. */
+public final class RequesterFiles {
+  private static final Pattern NAME =
+      Pattern.compile("(?m)^\\s*requester\\s*[=:]\\s*\"?([a-z0-9-]+)");
+  private static final Duration PROBE = Duration.ofSeconds(3);
+
+  private RequesterFiles() {}
+
+  public static Path directory(RingFolder folder) {
+    return folder.clientConfig().resolveSibling("");
+  }
+
+  /** Reads the requester's name, also from a configuration whose files are missing. */
+  public static Optional<String> name(RingFolder folder) {
+    try {
+      return NAME.matcher(Files.readString(folder.clientConfig()))
+          .results()
+          .map(found -> found.group(1))
+          .findFirst();
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns why the requester's files do not open. */
+  public static Optional<String> damage(RingFolder folder) {
+    try {
+      Session.open(folder).close();
+      return Optional.empty();
+    } catch (ConfigException e) {
+      return Optional.of(String.join("; ", e.problems()));
+    }
+  }
+
+  /** Returns true if the files open, and hold the keys that this ring lists. */
+  public static boolean areCurrent(RingFolder folder, Ring ring) {
+    try (Session own = Session.open(folder)) {
+      String serial = own.requester().identity().publicKey().serial();
+      return own.requester().keys().tls().inForce(ring).isPresent()
+          && ring.party(own.config().requester())
+              .filter(party -> party.serial().equals(serial))
+              .isPresent();
+    } catch (ConfigException damaged) {
+      return false;
+    }
+  }
+
+  /** Explains a requester's failure, if its own files are the cause. */
+  public static Optional<Finding> finding(RingFolder folder) throws InterruptedException {
+    if (!folder.hasRequester()) {
+      boolean wasHere =
+          Files.exists(directory(folder)) || (folder.exists() && folder.nodeNames().isEmpty());
+      return wasHere
+          ? lost(folder, "its files are gone from " + directory(folder), "")
+          : Optional.empty();
+    }
+    Optional<String> damage = damage(folder);
+    if (damage.isPresent()) {
+      return lost(
+          folder, "its files cannot be used (" + damage.get() + ")", "they cannot be repaired");
+    }
+    try (Session own = Session.open(folder)) {
+      for (int i = 0; i < own.config().coordinators().size(); i++) {
+        ClientConfig.Coordinator one = own.config().coordinators().get(i);
+        if (answers(
+                new CoordinatorConnection(
+                    one.name(),
+                    one.api().toString(),
+                    CardTls.pinnedBy(own.ring(), one.name(), Clock.systemUTC())))
+            && !answers(own.api().connections().connections().get(i))) {
+          return lost(
+              folder,
+              one.name()
+                  + " answers, but rejects its certificate: these files are an old copy, or it is revoked",
+              "");
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean answers(CoordinatorConnection line) throws InterruptedException {
+    try {
+      byte[] unused = line.send("/v1/challenge", PROBE, HttpRequest.Builder::GET);
+      return true;
+    } catch (ClientException e) {
+      return e.status() != 0;
+    }
+  }
+
+  /** Returns the command that makes this machine the requester. */
+  public static Step cure(Optional<String> name) {
+    List<String> words = new ArrayList<>(List.of("node", "replace"));
+    name.ifPresent(words::add);
+    words.addAll(List.of("--local", "--card", "CARD", "--connection", "CONNECTION"));
+    return Step.run(words.toArray(String[]::new));
+  }
+
+  private static Optional<Finding> lost(RingFolder folder, String text, String condition) {
+    Optional<String> name = name(folder);
+    return Optional.of(
+        Finding.of(
+            "requester-lost",
+            name.map("requester "::concat).orElse("requester"),
+            State.NEEDS_STEP,
+            text,
+            cure(name).onlyIf(condition)));
+  }
+}

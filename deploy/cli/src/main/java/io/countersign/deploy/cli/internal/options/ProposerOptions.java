@@ -1,0 +1,83 @@
+package io.countersign.deploy.cli.internal.options;
+
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.session.Proposer;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.deploy.local.RingFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options with which an administrator's card stands in for a requester. */
+public final class ProposerOptions {
+  @Mixin private CardOptions card = new CardOptions();
+
+  @Option(
+      names = "--connection",
+      paramLabel = "FILE",
+      description =
+          "The ring's connection file, to act with your card (default without a requester: $COUNTERSIGN_CONNECTION).")
+  private String connection = "";
+
+  /** Returns true if the environment names a connection file. */
+  public static boolean isInEnvironment() {
+    return !inEnvironment().isEmpty();
+  }
+
+  private static String inEnvironment() {
+    return System.getenv().getOrDefault("COUNTERSIGN_CONNECTION", "");
+  }
+
+  public CardOptions card() {
+    return card;
+  }
+
+  /**
+   * Returns the card's holder, unless the requester acts. The environment alone never displaces
+   * one.
+   */
+  public Optional<Proposer> proposer(RingOptions options) {
+    if (connection.isEmpty() && !card.isTyped()) {
+      if (!isInEnvironment() || !card.isGiven()) {
+        return Optional.empty();
+      }
+      options.defaultToOnlyRing();
+      if (options.folder().hasRequester() || !options.folder().nodeNames().isEmpty()) {
+        return Optional.empty();
+      }
+    }
+    String file = connection.isEmpty() ? inEnvironment() : connection;
+    if (file.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--card needs the ring's connection file: name it with --connection FILE or $COUNTERSIGN_CONNECTION");
+    }
+    ConnectionFile read = ConnectionFile.read(Path.of(file));
+    if (!List.of(read.ring(), RingOptions.DEFAULT_RING).contains(options.ringWord())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "%s is for ring %s, not %s: name the right file, or the ring with --ring"
+              .formatted(file, read.ring(), options.ring()));
+    }
+    return Optional.of(new Proposer(read, options.home(), () -> card.unlock(options)));
+  }
+
+  /** Returns the ring's directory, which only a requester needs to have. */
+  public RingFolder folder(RingOptions options) {
+    return proposer(options).map(Proposer::folder).orElseGet(options::existing);
+  }
+
+  public Session open(RingOptions options, Listener listener)
+      throws IOException, InterruptedException {
+    Optional<Proposer> proposer = proposer(options);
+    return proposer.isPresent()
+        ? Session.of(proposer.get(), listener)
+        : Session.open(options.existing(), listener);
+  }
+}
