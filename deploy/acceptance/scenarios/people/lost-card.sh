@@ -19,4 +19,5 @@ for node in vault-1 vault-2; do says 2 "destroyed at $node" on $node card destro
 boot vault-1
 await_held_keys vault-1
 says 1 'vault-1: .*destroyed.*vault-2: .*destroyed' at eve card enrol --force
-soon 0 'held key of eve: at vault-2.*destroyed' cs doctor --all
+finds card-lost 'held card of eve'
+soon 2 'held key of eve: at vault-2.*destroyed' cs doctor --all

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,7 @@ public final class AgentNode {
   private final CardResponder responder;
 
   private final ValidatorPool validators;
+  private final Supplier<List<String>> kept;
   private HeadWitness heads;
 
   /** The node's messages. Only {@link FromWire} comes from the network. */
@@ -119,7 +121,9 @@ public final class AgentNode {
       List<HostedAgent> hosted,
       NodeEndpoint endpoint,
       InboundBudget inbound,
-      Validator validator) {
+      Validator validator,
+      Supplier<List<String>> kept) {
+    this.kept = kept;
     this.inbound = inbound;
     this.context = context;
     context.setLoggerName(AgentNode.class);
@@ -174,6 +178,20 @@ public final class AgentNode {
    */
   public static Behavior<SealedEnvelope> create(
       AgentSetup setup, List<HostedAgent> additional, Validator validator) {
+    return create(setup, additional, validator, List::of);
+  }
+
+  /**
+   * Creates a node that also reports the keys that it keeps for people. It carries no compatibility
+   * promise.
+   *
+   * @param kept further entries of its status; must not block
+   */
+  public static Behavior<SealedEnvelope> create(
+      AgentSetup setup,
+      List<HostedAgent> additional,
+      Validator validator,
+      Supplier<List<String>> kept) {
     List<HostedAgent> hosted = setup.hostedWith(additional);
     NodeEndpoint endpoint =
         new NodeEndpoint(
@@ -191,7 +209,7 @@ public final class AgentNode {
             context ->
                 Behaviors.withTimers(
                     timers ->
-                        new AgentNode(context, setup, hosted, endpoint, inbound, validator)
+                        new AgentNode(context, setup, hosted, endpoint, inbound, validator, kept)
                             .start(timers)));
     return InboundGate.create(inbound, node);
   }
@@ -403,7 +421,7 @@ public final class AgentNode {
     return new AgentProtocol.AgentState(
         id,
         setup.name(),
-        Stream.concat(cards, people).toList(),
+        Stream.concat(Stream.concat(cards, people), kept.get().stream()).toList(),
         setup.ring().sequence(),
         setup.residentBytes().getAsLong());
   }

@@ -96,8 +96,10 @@ public record StatusView(
    * The status of an approver.
    *
    * @param state {@code up}, {@code down}, {@code halted} (their node is halted), {@code locked}
-   *     (their node is up, but their card is locked), {@code revoked} or {@code expired}
-   * @param reason why their node is halted; otherwise empty
+   *     (their node is up, but their card is locked), {@code lost} (no node has a person's held key
+   *     or account any more), {@code revoked} or {@code expired}
+   * @param reason why their node is halted, or their held key or account is not known to be usable;
+   *     otherwise empty
    * @param policy {@code ask} for a person, whose node is empty; else the policy that their node
    *     reports, such as {@code auto}; empty if unknown
    * @param keys the keys that they may approve for

@@ -43,6 +43,7 @@ final class AgentCalls {
 
   private static final int CHALLENGE_BYTES = 16;
 
+  private final Callers callers = new Callers(System::nanoTime);
   private final HttpSetup setup;
   private final LongSupplier nanos;
   private final IntSupplier most;
@@ -101,6 +102,7 @@ final class AgentCalls {
       AgentCall call = authentic(request);
       requireEvidence(call, evidence);
       takeOnce(call);
+      callers.saw(call.agent());
       return call.agent();
     } catch (EvidenceException e) {
       throw Problem.refused(e, Optional.empty());
@@ -246,5 +248,10 @@ final class AgentCalls {
     if (!holds) {
       throw new EvidenceException(check, detail);
     }
+  }
+
+  /** Returns the record of calls, in which each accepted call of a card is noted. */
+  Callers callers() {
+    return callers;
   }
 }

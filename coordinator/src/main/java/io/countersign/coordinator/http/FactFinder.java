@@ -9,6 +9,7 @@ import io.countersign.coordinator.TokenView;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.IssuerFindings;
+import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.ca.AuthoritySurvey;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.custody.RecordProgress;
@@ -20,60 +21,115 @@ import io.countersign.protocol.internal.backup.CopyReceipts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
 /** Collects the facts for the coordinator's own assessment. A failing store costs only its own. */
-record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens) {
+record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers callers) {
   /** Half of Prometheus's default scrape timeout. */
   private static final long STORE_SECONDS = 5;
 
   /** Returns the facts of the nodes alone, which need no store. */
   CompletionStage<Facts> ofNodes(String requester) {
-    return with(requester, List.of(), List.of(), List.of());
+    return with(
+        requester,
+        List.of(),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        new ConcurrentSkipListSet<>());
   }
 
   CompletionStage<Facts> all(String requester) {
+    Set<String> unread = new ConcurrentSkipListSet<>();
+    CompletableFuture<Optional<Signs>> signs =
+        noting(unread, "parties", signs().thenApply(Optional::of), Optional.empty());
     CompletableFuture<List<CustodyView.Order>> orders =
-        orElse(
+        noting(
+            unread,
+            "resharings",
             asker
                 .ask(CoordinatorCommand.GetCustody::new)
                 .thenApply(reply -> ((CoordinatorCommand.Shares) reply).view().orders()),
             List.of());
     CompletableFuture<List<String>> promised =
-        orElse(RecordRoutes.progress(asker).thenApply(RecordProgress::bound), List.of());
-    CompletableFuture<List<TokenView>> own = orElse(tokens.of(requester), List.of());
+        noting(
+            unread,
+            "unfinished records",
+            RecordRoutes.progress(asker).thenApply(RecordProgress::bound),
+            List.of());
+    CompletableFuture<List<TokenView>> own =
+        noting(unread, "access tokens", tokens.of(requester), List.of());
     Ring ring = setup.ring().snapshot();
     CompletionStage<AuthorityFacts> authorities =
         AuthoritySurvey.of(CaService.get(asker.system()), ring);
     List<IssuerFindings.Issuer> issuers =
         IssuerWatch.get(asker.system()).issuers(IssuerFindings.identities(ring));
-    return CompletableFuture.allOf(orders, promised, own)
-        .thenCompose(done -> with(requester, orders.join(), promised.join(), own.join()))
+    CompletableFuture<List<String>> receipts =
+        noting(
+            unread,
+            "receipts of backups",
+            new ReceiptRoutes(CaService.get(asker.system()), ring).texts(),
+            List.of());
+    return CompletableFuture.allOf(signs, orders, promised, own, receipts)
+        .thenCompose(
+            done ->
+                with(requester, orders.join(), promised.join(), own.join(), signs.join(), unread))
         .thenCombine(authorities, (facts, found) -> facts.with(found, issuers))
-        .thenCombine(
-            orElse(
-                new ReceiptRoutes(CaService.get(asker.system()), ring).texts(), List.<String>of()),
-            (facts, texts) -> facts.with(CopyReceipts.NONE.with(ring, texts)));
+        .thenCombine(receipts, (facts, texts) -> facts.with(CopyReceipts.NONE.with(ring, texts)));
   }
 
   private CompletionStage<Facts> with(
       String requester,
       List<CustodyView.Order> orders,
       List<String> promised,
-      List<TokenView> own) {
+      List<TokenView> own,
+      Optional<Signs> signs,
+      Set<String> unread) {
     return asker
         .ask((ActorRef<StatusView> to) -> new CoordinatorCommand.GetStatus(requester, to))
         .thenCombine(
-            orElse(asker.ask(CoordinatorCommand.GetLocks::new), new LocksView(List.of())),
+            noting(
+                unread,
+                "locks",
+                asker.ask(CoordinatorCommand.GetLocks::new),
+                new LocksView(List.of())),
             (status, locks) ->
                 new Facts(
                     setup.ring().snapshot(),
                     Instant.ofEpochSecond(status.time()),
                     Optional.of(
-                        new Facts.Reports(status, locks, orders, promised, archiving().failure())),
+                        new Facts.Reports(
+                            status,
+                            locks,
+                            orders,
+                            promised,
+                            archiving().failure(),
+                            signs,
+                            List.copyOf(unread))),
                     own));
+  }
+
+  CompletionStage<Signs> signs() {
+    return asker
+        .ask(CoordinatorCommand.GetSigns::new)
+        .thenApply(probed -> callers.signs(setup.ring()).with(probed.signs()));
+  }
+
+  /** Like {@link #orElse}, but notes a failure, so that it does not pass for an empty answer. */
+  static <T> CompletableFuture<T> noting(
+      Set<String> unread, String what, CompletionStage<T> wanted, T instead) {
+    return orElse(wanted.thenApply(Optional::of), Optional.<T>empty())
+        .thenApply(
+            found -> {
+              if (found.isEmpty()) {
+                unread.add(what);
+              }
+              return found.orElse(instead);
+            });
   }
 
   ArchivingView archiving() {

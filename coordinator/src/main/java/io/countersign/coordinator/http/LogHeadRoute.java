@@ -13,10 +13,15 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** The route {@code /v1/log-head}, by which the ring witnesses a service's audit log. */
-record LogHeadRoute(Ring ring, Asker asker, BodyReader bodies) {
+record LogHeadRoute(Ring ring, Asker asker, BodyReader bodies, Callers callers) {
   Route of(HttpRequest request, String caller) {
     return Routes.onPost(
-        () -> bodies.read(request, HeadStatement.class).thenCompose(head -> report(caller, head)));
+        () -> {
+          callers.reported(caller, request.getUri().query().getOrElse("state", ""));
+          return bodies
+              .read(request, HeadStatement.class)
+              .thenCompose(head -> report(caller, head));
+        });
   }
 
   private CompletionStage<HttpResponse> report(String caller, HeadStatement head) {

@@ -130,10 +130,10 @@ final class Routes {
     this.delegations = new DelegationRoutes(setup, asker, bodies, calls);
     this.inbox =
         new InboxRoutes(setup, asker, bodies, calls, authority, delegations, requests, history);
-    this.logHead = new LogHeadRoute(ring, asker, bodies);
+    this.logHead = new LogHeadRoute(ring, asker, bodies, calls.callers());
     this.rehearsal = new RehearsalRoutes(asker, bodies, calls);
     this.tokens = new TokenRoutes(setup, asker, bodies);
-    this.facts = new FactFinder(setup, asker, tokens);
+    this.facts = new FactFinder(setup, asker, tokens, calls.callers());
     this.overview = new OverviewRoutes(setup, asker, facts, delegations, authority, history);
     this.metrics = new MetricsRoute(ring, asker, facts, CaService.get(system), delegations);
     this.sealed =
@@ -307,6 +307,7 @@ final class Routes {
 
   private Route authenticated(
       HttpRequest request, String caller, Accounting accounting, Supplier<Route> v1) {
+    calls.callers().saw(caller);
     Route api = mapUnmatchedPath(Routes::withoutEmptySegments, () -> pathPrefix("v1", v1));
     return mapResponse(
         response -> accounting.charge(response, caller),
@@ -342,6 +343,7 @@ final class Routes {
         path("custody", () -> onGet(this::custody)),
         path("metrics", () -> onGet(() -> metrics.answer(requester))),
         path("health", () -> onGet(() -> health(requester))),
+        path("signs", () -> onGet(() -> facts.signs().thenApply(Routes::ok))),
         path("archiving", () -> get(() -> complete(ok(facts.archiving())))),
         path("certificates", () -> get(() -> complete(ok(CertificateView.of(ring))))),
         path("openapi.json", () -> get(() -> complete(description))));

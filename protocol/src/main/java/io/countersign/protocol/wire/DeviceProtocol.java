@@ -367,8 +367,8 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
-   * Asks a guarded device when it last heard each heartbeat source, for monitoring. Sent only if
-   * the record is of version 3.
+   * Asks a guarded device when it last heard each heartbeat source, for monitoring. Sent only if it
+   * reads records of version 3.
    */
   record AskSources() implements DeviceProtocol {}
 

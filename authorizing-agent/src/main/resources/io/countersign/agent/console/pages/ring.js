@@ -10,16 +10,17 @@ import { meter } from './progress.js';
  * @typedef {{key: string, devices: string[], threshold: number, spare: number, needed: string[]}} Margin
  * @typedef {{record: number, coordinator: string, halted: string, open: number, devices: DeviceStatus[],
  *   keys: {name: string, purpose: string, bits: number, usable: number, of: number}[]}} Status
- * @typedef {{command: string[], action: string, node: string, approvers: string, condition: string}} Step
+ * @typedef {{command: string[], action: string, node: string, approvers: string, condition: string, shell?: string}} Step
  * @typedef {{subject: string, state: string, text: string, cure: Step[]}} Finding
- * @typedef {{status: Status, nodes: NodeStatus[], margins: Margin[], findings?: Finding[]}} Overview
+ * @typedef {{name: string, state: string, evidenceMillis: number}} Party
+ * @typedef {{status: Status, nodes: NodeStatus[], margins: Margin[], findings?: Finding[], parties?: Party[]}} Overview
  * @typedef {DeviceStatus & NodeStatus} Device
  */
 
 const RADIUS = 122;
 
 /** @param {string} state @returns {import('../ui/parts.js').Tone} */
-const toneOf = (state) => (state === 'up' ? 'ok' : ['down', 'halted'].includes(state) ? 'bad' : 'warn');
+const toneOf = (state) => (state === 'up' ? 'ok' : ['down', 'halted', 'share-missing'].includes(state) ? 'bad' : 'warn');
 
 /** @param {number} millis */
 const ago = (millis) => (millis < 0 ? '–' : millis < 1500 ? 'just now' : `${duration(millis / 1000)} ago`);
@@ -28,9 +29,11 @@ const ago = (millis) => (millis < 0 ? '–' : millis < 1500 ? 'just now' : `${du
 export async function ringPage(visit) {
   const { ring } = visit.session;
   return h('div', { class: 'stack' }, pageHead('Ring', `The ring ${ring.name}, as its coordinator sees it now.`),
-    await live(visit, '', (/** @type {Overview} */ { status, nodes, margins, findings = [] }) => {
+    await live(visit, '', (/** @type {Overview} */ { status, nodes, margins, findings = [], parties = [] }) => {
+      const known = new Map(parties.map((party) => [party.name, party]));
       const devices = status.devices.filter((device) => device.state !== 'revoked')
         .map((device) => ({ role: '', site: '', answerMillis: -1, heartbeatMillis: -1, ...nodes.find((node) => node.name === device.name), ...device }))
+        .map((device) => ({ ...device, state: known.get(device.name)?.state ?? device.state }))
         .sort((a, b) => a.site.localeCompare(b.site));
       const up = devices.filter((device) => device.state === 'up');
       const stuck = margins.filter((margin) => margin.spare < 0);
@@ -52,8 +55,11 @@ export async function ringPage(visit) {
             guard?.need ? [ago(device.heartbeatMillis), h('div', { class: 'muted small' }, `Needs ${guard.sources.length > 1 ? `${guard.need} of ` : ''}${guard.sources.join(', ')}`)] : 'Not required',
           ];
         }))),
-        card('Other nodes', table('Other nodes', ['Node', 'Role', 'Site', 'Last answer'], nodes.filter((node) => node.role !== 'device')
-          .map((node) => [h('strong', {}, safeText(node.name)), safeText(node.role), safeText(node.site), ago(node.answerMillis)]))),
+        card('Other nodes', table('Other nodes', ['Node', 'Role', 'Site', 'State', 'Last answer'], nodes.filter((node) => node.role !== 'device')
+          .map((node) => {
+            const { state, evidenceMillis } = known.get(node.name) ?? { state: 'unknown', evidenceMillis: node.answerMillis };
+            return [h('strong', {}, safeText(node.name)), safeText(node.role), safeText(node.site), badge(safeText(state), toneOf(state)), ago(evidenceMillis)];
+          }))),
       ];
     }));
 }
@@ -62,9 +68,9 @@ export async function ringPage(visit) {
 function findingNotice({ subject, state, text, cure }) {
   const word = { lost: 'Lost', 'needs-step': 'Needs a step', unknown: 'Unknown' }[state] ?? 'Advice';
   return notice(['lost', 'needs-step'].includes(state) ? 'bad' : 'warn', safeText(`${word}: ${subject}`), safeText(text),
-    cure.length > 0 && h('ol', {}, cure.map(({ command, action, node, approvers, condition }) => h('li', {},
+    cure.length > 0 && h('ol', {}, cure.map(({ command, action, node, approvers, condition, shell }) => h('li', {},
       condition && safeText(`If ${condition}: `),
-      command.length > 0 ? h('code', {}, safeText(['countersign', ...command].join(' '))) : safeText(action),
+      shell || command.length > 0 ? h('code', {}, safeText(shell ?? ['countersign', ...command].join(' '))) : safeText(action),
       node && safeText(`, on the machine of ${node}`), approvers && safeText(`, approved by ${approvers}`)))));
 }
 

@@ -3,14 +3,12 @@ package io.countersign.coordinator.internal.assessment;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Finds the approvers' nodes that fail, and the keys that have too few approvers. */
 final class ApproverFindings {
@@ -24,46 +22,67 @@ final class ApproverFindings {
     this.ring = shares.ring();
   }
 
-  List<Finding> find() {
-    Map<String, List<StatusView.AgentView>> failing =
-        shares.status().agents().stream()
-            .filter(agent -> FAILING.contains(agent.state()))
-            .collect(
-                Collectors.groupingBy(
-                    StatusView.AgentView::node, LinkedHashMap::new, Collectors.toList()));
+  List<Finding> find(List<PartyState> parties) {
     List<Finding> found = new ArrayList<>();
-    failing.forEach((node, agents) -> found.add(node(node, agents)));
+    parties.stream()
+        .filter(party -> party.role().equals(Role.AGENTS.label()))
+        .forEach(node -> node(node).ifPresent(found::add));
     if (shares.loss(ring.swa()).isEmpty()) {
       withoutQuorum().or(this::indispensable).ifPresent(found::add);
     }
     return found;
   }
 
-  private Finding node(String node, List<StatusView.AgentView> agents) {
-    List<Ring.KeySet> keys =
-        shares.living().stream()
+  private Optional<Finding> node(PartyState node) {
+    String name = node.name();
+    boolean away = node.is(Sign.DOWN) || node.is(Sign.HALTED);
+    List<StatusView.AgentView> agents =
+        shares.status().agents().stream()
+            .filter(agent -> FAILING.contains(agent.state()))
             .filter(
-                key ->
-                    agents.stream()
-                        .filter(agent -> agent.keys().contains(key.name()))
-                        .anyMatch(agent -> shares.spareApprovers(key, agent.device()) < 0))
+                agent ->
+                    agent.node().equals(name)
+                        || (away
+                            && ring.policy().delegations().trustedBy(agent.name()).contains(name)))
             .toList();
-    StatusView.AgentView first = agents.get(0);
-    String names = Wording.list(agents.stream().map(StatusView.AgentView::name).toList());
+    if (!away && agents.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Ring.KeySet> keys = shortOf(shares, agents);
+    String state = away ? node.state() : agents.get(0).state();
+    String names =
+        Wording.list(agents.stream().map(StatusView.AgentView::name).distinct().toList());
     String text =
-        switch (first.state()) {
-          case "down" -> "does not answer";
-          case "halted" -> "is halted: " + first.reason();
+        switch (state) {
+          case Sign.DOWN ->
+              "does not answer"
+                  + (names.isEmpty() ? "" : ", so %s cannot approve".formatted(names));
+          case Sign.HALTED -> "is halted: " + node.detail();
           default -> "cannot open the cards of " + names;
         };
-    return Finding.of(
-        "approvers-" + first.state(),
-        "approvers' node " + node,
-        shares.stopsAny(keys) ? State.NEEDS_STEP : State.ADVICE,
-        text + shares.effect(keys),
-        first.state().equals("down")
-            ? Cures.start(ring, node)
-            : Cures.at(ring, node, Step.run("doctor")));
+    return Optional.of(
+        new Finding(
+            "approvers-" + state,
+            "approvers' node " + name,
+            away || shares.stopsAny(keys) ? State.NEEDS_STEP : State.ADVICE,
+            text + shares.effect(keys),
+            state.equals(Sign.DOWN)
+                ? Cures.revive(ring, name)
+                : List.of(Cures.at(ring, name, Step.run("doctor")))));
+  }
+
+  /** Returns the keys that lack a quorum at a device of these approvers. */
+  static List<Ring.KeySet> shortOf(Shares shares, List<StatusView.AgentView> agents) {
+    return shares.living().stream()
+        .filter(
+            key ->
+                agents.stream()
+                    .filter(
+                        agent ->
+                            agent.keys().contains(key.name())
+                                && shares.holders(key).contains(agent.device()))
+                    .anyMatch(agent -> shares.spareApprovers(key, agent.device()) < 0))
+        .toList();
   }
 
   /** A device that is to be replaced needs no approvers. */

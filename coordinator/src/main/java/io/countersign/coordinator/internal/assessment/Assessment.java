@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.assessment;
 
 import io.countersign.coordinator.CustodyView;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,8 +14,13 @@ import java.util.stream.Stream;
  *
  * @param margins one for each key that is not deleted; none if the devices' states are unknown
  * @param findings the worst first; none if all is good
+ * @param parties every unrevoked party and card of the record
  */
-public record Assessment(List<Margin> margins, List<Finding> findings) {
+public record Assessment(List<Margin> margins, List<Finding> findings, List<PartyState> parties) {
+  public Assessment(List<Margin> margins, List<Finding> findings) {
+    this(margins, findings, List.of());
+  }
+
   public Assessment {
     findings = findings.stream().sorted(Comparator.comparing(Finding::state).reversed()).toList();
   }
@@ -25,6 +31,10 @@ public record Assessment(List<Margin> margins, List<Finding> findings) {
     Optional<Facts.Reports> current =
         facts.reports().filter(reports -> reports.status().record() == ring.sequence());
     Optional<Shares> shares = current.map(one -> new Shares(ring, one.status(), one.locks()));
+    Optional<Signs> signs = facts.reports().flatMap(Facts.Reports::signs);
+    List<PartyState> parties =
+        new Parties(ring, facts.reports().map(Facts.Reports::status), signs.orElse(Signs.NONE))
+            .all();
     List<Finding> findings = new ArrayList<>(RecordFindings.of(facts));
     // Before the rest, whose cures need valid cards.
     findings.addAll(ExpiryFindings.of(ring, facts.now(), shares));
@@ -32,7 +42,11 @@ public record Assessment(List<Margin> margins, List<Finding> findings) {
       List<CustodyView.Order> orders = current.orElseThrow().orders();
       findings.addAll(new KeyFindings(shares.get(), orders).find());
       findings.addAll(new DeviceFindings(shares.get(), orders).find());
-      findings.addAll(new ApproverFindings(shares.get()).find());
+      findings.addAll(new ApproverFindings(shares.get()).find(parties));
+      findings.addAll(new CardFindings(shares.get()).find());
+      if (signs.isPresent()) {
+        findings.addAll(new PartyFindings(ring, parties).find());
+      }
     }
     facts.reports().map(ArchiveFindings::of).ifPresent(findings::addAll);
     findings.addAll(AuthorityFindings.of(facts.authorities(), facts.now()));
@@ -45,16 +59,34 @@ public record Assessment(List<Margin> margins, List<Finding> findings) {
 
     UpgradeFindings.of(ring).ifPresent(findings::add);
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
-    return new Assessment(shares.map(Shares::margins).orElse(List.of()), findings);
+    return new Assessment(shares.map(Shares::margins).orElse(List.of()), findings, parties);
+  }
+
+  /** Returns what the record alone tells while no coordinator answers. */
+  public static Assessment unanswered(Ring ring) {
+    Signs silent =
+        new Signs(
+            ring.inForce(Role.COORDINATOR).stream()
+                .map(one -> new Sign(one.name(), Sign.DOWN, -1, ""))
+                .toList());
+    List<PartyState> parties = new Parties(ring, Optional.empty(), silent).all();
+    List<PartyState> down = parties.stream().filter(party -> party.is(Sign.DOWN)).toList();
+    return new Assessment(List.of(), new PartyFindings(ring, down).find(), parties);
   }
 
   /** Returns this assessment with findings from facts that only the caller can reach. */
   public Assessment with(List<Finding> more) {
-    return new Assessment(margins, Stream.concat(findings.stream(), more.stream()).toList());
+    // A service that was asked has said more than the coordinator knows of it.
+    List<String> asked =
+        more.stream().filter(one -> one.state().isFault()).map(Finding::subject).toList();
+    Stream<Finding> kept =
+        findings.stream()
+            .filter(one -> !(one.cause().startsWith("service-") && asked.contains(one.subject())));
+    return new Assessment(margins, Stream.concat(kept, more.stream()).toList(), parties);
   }
 
-  /** Returns true if nothing is known not to work. */
+  /** Returns true if everything is known to work. */
   public boolean isGood() {
-    return findings.stream().noneMatch(one -> one.state().isFault());
+    return findings.stream().allMatch(one -> one.state() == Finding.State.ADVICE);
   }
 }

@@ -1,14 +1,18 @@
 package io.countersign.coordinator.internal.assessment;
 
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.record.RingSites;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Steps that several findings share. */
 public final class Cures {
+  static final String IF_LOST = "its directory is lost";
+
   private Cures() {}
 
   /** Returns true for a ring on one machine, whose commands create and start the nodes. */
@@ -47,6 +51,43 @@ public final class Cures {
     return isLocal(ring)
         ? Step.run("node", "kill", node)
         : Step.system("systemctl", "stop", "countersign@" + node).at(node);
+  }
+
+  /** Only its own machine can tell why a node ends, as after it was put back from an old copy. */
+  static Step examine(Ring ring, String node) {
+    return at(ring, node, Step.run("doctor")).onlyIf("it does not stay up");
+  }
+
+  /** Returns the steps for a node, other than a device, that does not answer. */
+  static List<Step> revive(Ring ring, String node) {
+    List<Step> steps = new ArrayList<>(List.of(start(ring, node), examine(ring, node)));
+    boolean saved =
+        ring.policy().custody().copiesOf(node).stream()
+            .anyMatch(copy -> copy.kind().equals(Custody.Copy.BACKUP));
+    if (saved) {
+      String condition = IF_LOST + ", and a copy of it exists";
+      steps.add(
+          at(ring, node, Step.run("backup", "restore", "FILE", "--card", "CARD", "--card", "CARD"))
+              .approvedBy("the custodians of the backup of " + node)
+              .onlyIf(condition));
+      steps.add(start(ring, node).onlyIf(condition));
+    }
+    renew(ring, node)
+        .forEach(
+            step ->
+                steps.add(step.onlyIf(saved ? IF_LOST + ", and no copy of it exists" : IF_LOST)));
+    return steps;
+  }
+
+  private static List<Step> renew(Ring ring, String node) {
+    List<Step> rebuilding = Rebuilding.steps(ring, node);
+    if (!rebuilding.isEmpty()) {
+      return rebuilding;
+    }
+    return List.of(
+        isLocal(ring) && !Rebuilding.isOnlyCoordinator(ring, node)
+            ? Step.run("node", "replace", node, "--local").administered()
+            : Step.byHand("replace the node, as docs/operate/recovery.md says"));
   }
 
   static Step unlock(String key) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Finds the devices that cannot do their part, and says what that means for their keys. */
 final class DeviceFindings {
-  private static final String IF_LOST = "its directory is lost";
+  private static final String IF_LOST = Cures.IF_LOST;
 
   private final Shares shares;
   private final Ring ring;
@@ -126,12 +126,13 @@ final class DeviceFindings {
     ring.messageServerOf(device)
         .filter(server -> !server.revoked())
         .ifPresent(server -> cure.add(Cures.start(ring, server.name())));
+    cure.add(Cures.examine(ring, device));
     // Each other device that is down has its own finding, and may yet be started.
     Replacement replacement =
         new Replacement(shares, Stream.concat(Stream.of(device), broken.stream()).toList());
     List<Ring.KeySet> doomed = dependingOn(device);
     if (isReplaceable()) {
-      replacement.steps().forEach(step -> cure.add(step.onlyIf(IF_LOST)));
+      replacement.afterLoss().forEach(step -> cure.add(step.onlyIf(IF_LOST)));
     } else if (doomed.isEmpty() || doomed.stream().anyMatch(Shares::isAdmin)) {
       restore(device).forEach(step -> cure.add(step.onlyIf(IF_LOST)));
     } else {

@@ -52,16 +52,20 @@ public record Facts(
    * @param orders the pending resharings
    * @param promised the devices that gave a partial signature for a next record
    * @param archiving why the coordinator cannot archive old requests; empty if it can
+   * @param signs empty to assess only devices and approvers
+   * @param unread the facts that the coordinator failed to look up
    */
   public record Reports(
       StatusView status,
       LocksView locks,
       List<CustodyView.Order> orders,
       List<String> promised,
-      String archiving) {
+      String archiving,
+      Optional<Signs> signs,
+      List<String> unread) {
     public Reports(
         StatusView status, LocksView locks, List<CustodyView.Order> orders, List<String> promised) {
-      this(status, locks, orders, promised, "");
+      this(status, locks, orders, promised, "", Optional.empty(), List.of());
     }
   }
 }

@@ -21,6 +21,7 @@ final class RecordFindings {
     if (facts.reports().isPresent()) {
       Facts.Reports reports = facts.reports().get();
       coordinator(reports.status(), ring).ifPresent(found::add);
+      unread(reports, ring).ifPresent(found::add);
       if (reports.status().record() == ring.sequence()) {
         promised(reports.promised(), ring).ifPresent(found::add);
       }
@@ -65,6 +66,20 @@ final class RecordFindings {
                     .formatted(status.record(), ring.sequence()),
                 Step.byHand("copy a device's records/*.jws into its records/, and restart it")
                     .onlyIf("this lasts")));
+  }
+
+  private static Optional<Finding> unread(Facts.Reports reports, Ring ring) {
+    String name = reports.status().coordinator();
+    return reports.unread().isEmpty() || !reports.status().halted().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Finding.of(
+                "facts-unknown",
+                "coordinator " + name,
+                State.UNKNOWN,
+                "cannot look up its %s, so findings may be missing"
+                    .formatted(Wording.list(reports.unread())),
+                Cures.at(ring, name, Step.run("doctor"))));
   }
 
   /** A device that gave a partial signature for a record signs no other of that number. */

@@ -85,6 +85,15 @@ final class Replacement {
     return steps;
   }
 
+  /** Like {@link #steps}, for lost directories. One site's device comes back on its own host. */
+  List<Step> afterLoss() {
+    List<Step> rebuilding =
+        successors.size() == 1 && !keys.isEmpty() && ring.policy().custody().reshares().isEmpty()
+            ? Rebuilding.steps(ring, successors.keySet().iterator().next())
+            : List.of();
+    return rebuilding.isEmpty() ? steps() : rebuilding;
+  }
+
   /** Only the admin key's first 2t - 1 unrevoked devices sign a commit, so t of those must work. */
   private List<Step> unblockCommits() {
     Ring.KeySet admin = ring.swa();

@@ -63,6 +63,14 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
 
   private record Probe() implements Message {}
 
+  /** The newest format that each node reads. */
+  private record Formats(Map<?, ?> versions) implements Message {
+    boolean knowsSources(String node) {
+      return versions.get(node) instanceof Integer version
+          && version >= AccessPolicy.RECORD_VERSION;
+    }
+  }
+
   /** Probes an arming device again early, because requests may be waiting for it. */
   private record ProbeAgain(String device) implements Message {}
 
@@ -99,6 +107,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   /** Heads are relayed once per this many probes: every ten seconds by default. */
   private static final int PROBES_PER_HEADS = 20;
 
+  private static final int PROBES_PER_SOURCES = 4;
   private static final int TICKS_PER_PROBE_OF_STANDBY = 20;
 
   private static final Duration ARMING = Duration.ofMillis(80);
@@ -186,6 +195,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
         .onMessage(ProbeAgain.class, this::onProbeAgain)
         .onMessage(Serve.class, m -> probe())
         .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Formats.class, this::onFormats)
         .onMessage(Heard.class, this::onHeard)
         .onMessage(LocksReported.class, this::onLocksReported)
         .onMessage(SourcesReported.class, this::onSourcesReported)
@@ -221,9 +231,11 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     }
     if (probe % PROBES_PER_HEADS == 1) {
       tellHeads();
-      askSources();
     } else {
       working.keySet().forEach(this::askForHead);
+    }
+    if (probe % PROBES_PER_SOURCES == 1) {
+      askSources();
     }
     working.values().removeIf(monotonicClock.instant()::isAfter);
     publish(true);
@@ -248,15 +260,38 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     }
   }
 
+  /** In a ring of earlier records, a device or its message server may not know the question. */
   private void askSources() {
-    if (ring.formatVersion() < AccessPolicy.RECORD_VERSION) {
-      return;
+    if (ring.formatVersion() >= AccessPolicy.RECORD_VERSION) {
+      guarded().forEach(this::askSourcesOf);
+    } else if (!guarded().isEmpty()) {
+      channel.tell(
+          new SecureChannel.ShowVersions(
+              getContext().messageAdapter(Map.class, Formats::new).unsafeUpcast()));
     }
-    for (Ring.Party device : ring.inForce(Role.DEVICE)) {
-      if (ring.guard(device.name()).isPresent() && answers.isPresent(device.name())) {
-        channel.tell(new SecureChannel.Send(device.name(), new DeviceProtocol.AskSources()));
-      }
-    }
+  }
+
+  private Behavior<Message> onFormats(Formats formats) {
+    guarded().stream()
+        .filter(formats::knowsSources)
+        .filter(
+            device ->
+                ring.messageServerOf(device).stream()
+                    .map(Ring.Party::name)
+                    .allMatch(formats::knowsSources))
+        .forEach(this::askSourcesOf);
+    return this;
+  }
+
+  private List<String> guarded() {
+    return ring.inForce(Role.DEVICE).stream()
+        .map(Ring.Party::name)
+        .filter(device -> ring.guard(device).isPresent() && answers.isPresent(device))
+        .toList();
+  }
+
+  private void askSourcesOf(String device) {
+    channel.tell(new SecureChannel.Send(device, new DeviceProtocol.AskSources()));
   }
 
   private void askForHead(String node) {
@@ -277,6 +312,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     Answered held = returning.remove(message.from());
     if (held != null) {
       take(held);
+      askSources();
     }
     return this;
   }

@@ -5,6 +5,7 @@ import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Margin;
+import io.countersign.coordinator.internal.assessment.PartyState;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -17,7 +18,11 @@ import java.util.Optional;
  * @param status as for {@code GET /v1/status}
  */
 public record Overview(
-    Object status, List<Node> nodes, List<KeyMargin> margins, List<Finding> findings) {
+    Object status,
+    List<Node> nodes,
+    List<KeyMargin> margins,
+    List<Finding> findings,
+    List<PartyState> parties) {
 
   /**
    * An unrevoked party other than a requester. The ages are those of {@link CountsView.NodeAges}.
@@ -46,7 +51,8 @@ public record Overview(
             .map(party -> node(party, ages))
             .toList(),
         assessment.margins().stream().map(margin -> margin(margin, ring)).toList(),
-        assessment.findings());
+        assessment.findings(),
+        assessment.parties());
   }
 
   private static Node node(Ring.Party party, List<CountsView.NodeAges> ages) {

@@ -3,7 +3,10 @@ package io.countersign.coordinator.internal.status;
 import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.Sign;
+import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.health.Health;
+import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -49,6 +52,11 @@ public final class StatusViews {
         ring.keys().stream().map(k -> key(k, health)).toList(),
         open,
         requests);
+  }
+
+  /** Returns what the probes have shown of the parties that a status leaves out. */
+  public Signs signs(HealthBoard board) {
+    return new NodeSigns(ring.snapshot(), board, monotonicClock.instant()).all();
   }
 
   private StatusView.DeviceView device(String name, Health health) {
@@ -143,15 +151,19 @@ public final class StatusViews {
                     .findFirst());
     Optional<String> halted = health.whyHalted(agent.node());
     boolean person = ring.policy().kind(agent.name()) == AgentKind.PERSON;
+    Optional<Sign> kept = KeptCards.of(ring, health, agent);
+    String reason = "";
     String word;
     if (ring.revokes(agent)) {
       word = "revoked";
     } else if (agent.notAfter() < clock.instant().getEpochSecond()) {
       word = "expired";
     } else if (person) {
-      word = "up";
+      word = kept.filter(sign -> !sign.is(Sign.UNKNOWN)).map(Sign::state).orElse("up");
+      reason = kept.map(Sign::detail).orElse("");
     } else if (halted.isPresent()) {
       word = "halted";
+      reason = halted.get();
     } else if (node.isEmpty()) {
       word = "down";
     } else {
@@ -166,7 +178,7 @@ public final class StatusViews {
         agent.device(),
         agent.node(),
         word,
-        word.equals("halted") ? halted.orElse("") : "",
+        reason,
         policy,
         agent.keys().stream().sorted().toList());
   }

@@ -13,6 +13,7 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.history.HistoryPage;
@@ -311,6 +312,18 @@ public final class ApiClient {
         throw e;
       }
       return new RecordProgress(-1, List.of(), List.of());
+    }
+  }
+
+  /** Returns the evidence of the parties; none if a release does not say. The type is internal. */
+  public Signs signs() throws InterruptedException {
+    try {
+      return read(get("/v1/signs", Duration.ZERO), Signs.class);
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return Signs.NONE;
     }
   }
 

@@ -35,6 +35,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
@@ -54,6 +55,8 @@ final class AgentsPart implements NodePart {
   private final Clock clock;
   private Optional<HeldKeysPart> heldKeys = Optional.empty();
   private Optional<ConsolePart> console = Optional.empty();
+  private final KeptCardSurvey kept;
+  private Optional<Sweeper> surveys = Optional.empty();
   private Validator validator = Validator.NONE;
 
   private AgentsPart(
@@ -73,6 +76,13 @@ final class AgentsPart implements NodePart {
     this.log = log;
     this.history = history;
     this.clock = clock;
+    this.kept =
+        new KeptCardSurvey(
+            name,
+            keys.ring(),
+            List.of(
+                () -> heldKeys.map(HeldKeysPart::cards).orElse(Map.of()),
+                () -> console.map(ConsolePart::cards).orElse(Map.of())));
   }
 
   /**
@@ -131,6 +141,7 @@ final class AgentsPart implements NodePart {
       part.console =
           Optional.of(new ConsolePart(config, agents.console().get(), keys, log, accounts, clock));
     }
+    part.surveys = Optional.of(new Sweeper("kept-cards", part.kept::run));
     return part;
   }
 
@@ -150,6 +161,7 @@ final class AgentsPart implements NodePart {
 
   @Override
   public void ended() {
+    surveys.ifPresent(Sweeper::close);
     heldKeys.ifPresent(HeldKeysPart::close);
     console.ifPresent(ConsolePart::close);
   }
@@ -205,6 +217,7 @@ final class AgentsPart implements NodePart {
             AgentLimits.DEFAULT,
             keys.records()),
         enrolled,
-        validator);
+        validator,
+        kept::report);
   }
 }

@@ -1,16 +1,21 @@
 package io.countersign.deploy.node;
 
+import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.agent.internal.console.ConsoleHistory;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.console.internal.NodeConsole;
+import io.countersign.protocol.internal.node.KeptCard;
 import io.countersign.protocol.log.NodeLog;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
 
 /** The web console of an approvers' node, with the timer that erases revoked people's keys. */
 final class ConsolePart implements AutoCloseable {
   private final NodeConsole console;
+  private final ConsoleFolder folder;
   private final Sweeper sweeper;
 
   /**
@@ -32,7 +37,17 @@ final class ConsolePart implements AutoCloseable {
               .formatted(e.getMessage()),
           e);
     }
+    folder = new ConsoleFolder(settings.folder());
     sweeper = new Sweeper("console", console::sweep);
+  }
+
+  /** Returns the accounts' keys, by serial. */
+  Map<String, KeptCard> cards() {
+    Map<String, KeptCard> cards = new HashMap<>();
+    for (ConsoleFolder.Entry account : folder.list()) {
+      cards.put(account.serial(), account.suspended() ? KeptCard.LOCKED : KeptCard.USABLE);
+    }
+    return cards;
   }
 
   @Override

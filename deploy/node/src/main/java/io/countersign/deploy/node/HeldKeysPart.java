@@ -17,6 +17,7 @@ import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.web.internal.NodeListener;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.node.KeptCard;
 import io.countersign.protocol.internal.sealed.SealedRecipient;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.LogEntry;
@@ -114,6 +115,15 @@ final class HeldKeysPart implements AutoCloseable {
       service.folder().redeem(name, invitation, clock.instant());
       return ClearKey.generate(name);
     }
+  }
+
+  /** Returns the keys in the folder, by serial. */
+  Map<String, KeptCard> cards() {
+    Map<String, KeptCard> cards = new HashMap<>();
+    for (HeldFolder.Entry key : service.folder().list()) {
+      cards.put(key.serial(), service.isUsable(key.serial()) ? KeptCard.USABLE : KeptCard.LOCKED);
+    }
+    return cards;
   }
 
   private void sweep() {

@@ -85,6 +85,7 @@ public record RingStatus(
     ObjectNode tree =
         withMargins()
             .putPOJO("software", running.json(ring.software()))
+            .putPOJO("parties", assessment.parties())
             .putPOJO("findings", assessment.findings());
     return PolicyDetails.exist(ring)
         ? tree.putPOJO("locks", locks.shares())

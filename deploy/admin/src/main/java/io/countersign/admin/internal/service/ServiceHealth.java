@@ -5,6 +5,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.PartyFindings;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.local.RingFolder;
@@ -121,13 +122,9 @@ public final class ServiceHealth {
     String subject = ServiceAssessment.subject(node);
     if (failure instanceof AdminException refusal
         && refusal.reason() == AdminException.Reason.REMOTE) {
-      return Finding.of(
-          "service-down",
-          subject,
-          Finding.State.NEEDS_STEP,
-          "does not answer",
-          Step.byHand("start its node").at(node),
-          ServiceAssessment.unseal(node));
+      try (Session session = Session.uncached(ring, Listener.SILENT)) {
+        return PartyFindings.serviceDown(session.ring(), node);
+      }
     }
     // Without its audit log, a service answers nothing but its health.
     return health(ring, node)

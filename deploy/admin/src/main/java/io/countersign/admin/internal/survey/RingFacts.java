@@ -4,13 +4,16 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.IssuerFindings;
+import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Collects the facts for an assessment through the coordinator's API. */
@@ -41,7 +44,9 @@ public final class RingFacts {
             detailed ? api.locks() : new LocksView(List.of()),
             detailed && serves ? api.custody().orders() : List.of(),
             serves ? promised(api, ring) : List.of(),
-            serves ? api.archivingFailure() : "");
+            serves ? api.archivingFailure() : "",
+            serves ? Optional.of(api.signs().with(coordinators(api, ring))) : Optional.empty(),
+            List.of());
     return new Facts(
         ring.snapshot(),
         clock.instant(),
@@ -55,6 +60,22 @@ public final class RingFacts {
   /** Returns what is known while no coordinator answers. */
   public static Facts ofRecord(Ring ring, Clock clock) {
     return new Facts(ring.snapshot(), clock.instant(), Optional.empty(), List.of());
+  }
+
+  private static List<Sign> coordinators(ApiClient api, Ring ring) throws InterruptedException {
+    List<Ring.Party> all = ring.inForce(Role.COORDINATOR);
+    Map<String, String> states = all.size() > 1 ? api.coordinators() : Map.of();
+    return all.stream()
+        .map(one -> coordinator(one.name(), states.getOrDefault(one.name(), "")))
+        .toList();
+  }
+
+  private static Sign coordinator(String name, String state) {
+    return switch (state) {
+      case "" -> Sign.unknown(name, "this requester does not have its address");
+      case "does not answer" -> new Sign(name, Sign.DOWN, -1, state);
+      default -> new Sign(name, Sign.UP, 0, state);
+    };
   }
 
   private static List<String> promised(ApiClient api, Ring ring) throws InterruptedException {

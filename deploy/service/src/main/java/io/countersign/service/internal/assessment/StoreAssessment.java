@@ -163,7 +163,9 @@ record StoreAssessment(ServiceFacts facts) {
 
   private Finding unsaved(StoreFacts.Keys keys) {
     String text =
-        "the ring cannot give back the keys in its file '" + StoreFacts.STORE_ONLY_LIST + "'";
+        "some keys exist only in its store, and would be lost with it (its file '"
+            + StoreFacts.STORE_ONLY_LIST
+            + "' lists them)";
     return facts.store().shared()
         ? finding(
             "database-backup",

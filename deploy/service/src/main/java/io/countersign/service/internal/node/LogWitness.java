@@ -13,6 +13,7 @@ import io.countersign.protocol.wire.HeadStatement;
 import io.countersign.protocol.wire.OwnHead;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +27,20 @@ final class LogWitness {
   private final NodeLog log;
   private final HeadSpeaker speaker;
   private final RingAccess access;
+  private final Supplier<String> state;
+  private String told = "";
   private boolean compared;
   private volatile OwnHead.@Nullable RolledBack rolledBack;
 
   private record Shown(List<HeadStatement> heads) {}
 
-  LogWitness(Ring.Party self, NodeLog log, IdentitySigner identity, RingAccess access) {
+  LogWitness(
+      Ring.Party self,
+      NodeLog log,
+      IdentitySigner identity,
+      RingAccess access,
+      Supplier<String> state) {
+    this.state = state;
     this.self = self;
     this.log = log;
     this.speaker = HeadSpeaker.of(self.name(), identity);
@@ -39,14 +48,15 @@ final class LogWitness {
   }
 
   /** Only asks at first, so that a new head cannot replace the one that shows a loss. */
-  void exchange() throws InterruptedException {
+  synchronized void exchange() throws InterruptedException {
     HeadStatement head =
         compared
             ? speaker.state(log.head(), Duration.ofNanos(System.nanoTime()))
             : HeadStatement.NONE;
     compared = false;
     try {
-      byte[] answer = access.coordinators().post("/v1/log-head", Duration.ZERO, head);
+      byte[] answer =
+          access.coordinators().post("/v1/log-head?state=" + state.get(), Duration.ZERO, head);
       OwnHead.require(
           "the coordinator",
           Json.readIgnoringUnknown("api", answer, Shown.class).heads(),
@@ -68,5 +78,15 @@ final class LogWitness {
     if (found != null) {
       throw new NodeStopException(NodeExit.INTEGRITY, String.valueOf(found.getMessage()), found);
     }
+  }
+
+  /**
+   * Returns true once after each change of the service's state, which the ring should learn at
+   * once. For one thread only.
+   */
+  boolean hasNews() {
+    String before = told;
+    told = state.get();
+    return !told.equals(before);
   }
 }

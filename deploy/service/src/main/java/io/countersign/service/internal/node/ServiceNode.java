@@ -198,12 +198,20 @@ public final class ServiceNode implements AutoCloseable {
                     one -> authenticator.issuers().refresh(one.logon().workloads().values()));
     unused = timer.scheduleWithFixedDelay(fetchKeys, 0, 1, TimeUnit.SECONDS);
     LogWitness witness =
-        new LogWitness(ring.party(node).orElseThrow(), log, keys.identity(), access);
+        new LogWitness(
+            ring.party(node).orElseThrow(),
+            log,
+            keys.identity(),
+            access,
+            () -> stages.view().state().label());
     unused = timer.scheduleWithFixedDelay(() -> ringSync.report(witness), 0, 1, TimeUnit.SECONDS);
     opened.push(front.listen(controls, authenticator, audit));
     return () -> {
       witness.requireWhole();
       controls.watch();
+      if (witness.hasNews()) {
+        timer.execute(() -> ringSync.report(witness));
+      }
     };
   }
 

@@ -16,9 +16,11 @@ import io.countersign.deploy.cli.internal.options.UnlockOption;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -81,6 +83,12 @@ final class AddKeyCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (purpose.isPresent() || type.isPresent()) {
       return options.report(addOne());
+    }
+    if (Files.notExists(file) && Name.isValid(file.toString())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "%s does not exist: name a file that describes keys, or add a key of that name with 'countersign key add %s --type rsa'"
+              .formatted(file, file));
     }
     Clock clock = Clock.systemUTC();
     try (RingUpdater updater = admin.open(options)) {

@@ -3,11 +3,16 @@ package io.countersign.deploy.cli.internal.ring;
 import io.countersign.admin.internal.ring.NodeHost;
 import io.countersign.admin.internal.ring.RingStatus;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.coordinator.internal.assessment.Assessment;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.PartyState;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.PlainArguments;
 import io.countersign.deploy.cli.internal.options.PlainCommand;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.internal.SharedProcess;
@@ -41,7 +46,15 @@ public final class StatusCommand implements PlainCommand {
   public Integer call() throws InterruptedException {
     RingFolder folder = NodeHost.requireRequester(options.existing());
     try (Session session = Session.open(folder)) {
-      RingStatus found = RingStatus.read(session, folder, Console::say);
+      RingStatus found;
+      try {
+        found = RingStatus.read(session, folder, Console::say);
+      } catch (ApiException e) {
+        if (!e.code().equals("unreachable")) {
+          throw e;
+        }
+        return unanswered(e, Assessment.unanswered(session.ring()));
+      }
       if (options.json()) {
         Console.json(found.json());
       } else {
@@ -56,6 +69,20 @@ public final class StatusCommand implements PlainCommand {
     }
     return ExitCode.DONE.code();
   }
+
+  private int unanswered(ApiException failure, Assessment known) {
+    int exit = FailureHandler.end(failure);
+    known.findings().forEach(one -> FindingText.lines(one).forEach(Console::say));
+    if (options.json()) {
+      Console.json(
+          new Unanswered(
+              exit, String.valueOf(failure.getMessage()), known.parties(), known.findings()));
+    }
+    return exit;
+  }
+
+  /** The JSON of any failure, with what the stored records tell. */
+  record Unanswered(int exit, String error, List<PartyState> parties, List<Finding> findings) {}
 
   private static List<String> findings(RingStatus found) {
     return found.assessment().findings().stream()

@@ -2,9 +2,12 @@ package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.admin.internal.ring.RingStatus;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.PartyState;
+import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.assessment.Wording;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ final class StatusSummary {
     lines.add(row("approvers", approvers(status)));
     lines.addAll(rows("keys", keys(found)));
     lines.add(row("backups", backups(found)));
+    lines.addAll(rows("nodes", otherNodes(found)));
     lines.addAll(rows("alarms", alarms(status)));
     lines.addAll(rows("requests", requests(status)));
     return lines;
@@ -67,6 +71,18 @@ final class StatusSummary {
         StatusView.DeviceView::name);
   }
 
+  /** Only those that are not up, since they have no row of their own. */
+  private static List<String> otherNodes(RingStatus found) {
+    String text =
+        grouped(
+            found.assessment().parties().stream()
+                .filter(party -> party.runs() && !party.role().equals(Role.DEVICE.label()))
+                .filter(party -> !party.is(Sign.UP) && !party.is(Sign.UNASKED)),
+            PartyState::state,
+            PartyState::name);
+    return text.isEmpty() ? List.of() : List.of(text);
+  }
+
   private static String approvers(StatusView status) {
     return grouped(
         status.agents().stream().filter(agent -> !agent.state().equals("revoked")),
@@ -88,17 +104,24 @@ final class StatusSummary {
       keys.sort(Comparator.comparing(key -> spare.getOrDefault(key.name(), 0)));
     }
     List<String> lines = new ArrayList<>();
-    for (StatusView.KeyView key : keys.subList(0, Math.min(KEYS_SHOWN, keys.size()))) {
+    List<StatusView.KeyView> shown = keys.subList(0, Math.min(KEYS_SHOWN, keys.size()));
+    for (StatusView.KeyView key : shown) {
       Custody custody = found.ring().policy().custody();
       lines.add(
-          "%-10s %-9s %-8s %d-of-%d  margin %s%s%s"
+          "%s %s %-8s %d-of-%d  %s%s%s"
               .formatted(
-                  key.name(),
-                  key.name().equals(RingRecord.SWA) ? "admin key" : key.purpose(),
+                  StatusText.column(key, shown, StatusView.KeyView::name, 10),
+                  StatusText.column(
+                      key,
+                      shown,
+                      one -> one.name().equals(RingRecord.SWA) ? "admin key" : one.purpose(),
+                      9),
                   KeyType.describe(key.bits()),
                   key.threshold(),
                   key.of(),
-                  spare.containsKey(key.name()) ? spare.get(key.name()) : "unknown",
+                  spare.containsKey(key.name())
+                      ? StatusText.margin(spare.get(key.name()))
+                      : "margin unknown",
                   custody.isLocked(key.name()) ? ", unlock " + custody.unlock(key.name()) : "",
                   key.imported() ? ", imported" : ""));
     }

@@ -7,6 +7,8 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Margin;
+import io.countersign.coordinator.internal.assessment.PartyState;
+import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.cli.internal.unlock.LockText;
 import io.countersign.protocol.evidence.AgentKind;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Formats a ring's status with all details. */
@@ -35,7 +38,7 @@ final class StatusText {
             .findFirst()
             .orElse(Finding.State.ADVICE)) {
           case ADVICE -> "good";
-          case UNKNOWN -> "good, as far as is known";
+          case UNKNOWN -> "something is UNKNOWN";
           case NEEDS_STEP -> "NEEDS A STEP";
           case LOST -> "something is LOST";
         };
@@ -49,6 +52,7 @@ final class StatusText {
     if (!software.builds().isEmpty()) {
       section(lines, "software", found.running().lines(software));
     }
+    section(lines, "parties", parties(found.assessment().parties()));
     section(lines, "locks", LockText.lines(found.locks(), found.ring()));
     section(lines, "delegations", found.delegations().stream().map(DelegationText::line).toList());
     section(lines, "copies", found.copies().stream().map(Copies::line).toList());
@@ -64,6 +68,43 @@ final class StatusText {
         ended.getOrDefault(false, List.of()));
     section(lines, "your ended requests", ended.getOrDefault(true, List.of()));
     return lines;
+  }
+
+  /** Returns a row's cell, as wide as the widest of its column. */
+  static <T> String column(T row, List<T> rows, Function<T, String> cell, int least) {
+    int width = rows.stream().map(cell).mapToInt(String::length).reduce(least, Math::max);
+    String text = cell.apply(row);
+    return text + " ".repeat(width - text.length());
+  }
+
+  static String margin(int spare) {
+    return spare >= 0
+        ? "margin " + spare
+        : "short of %d device%s".formatted(-spare, spare == -1 ? "" : "s");
+  }
+
+  private static List<String> parties(List<PartyState> all) {
+    return all.stream()
+        .map(
+            party ->
+                "%s %s %s %s%s"
+                    .formatted(
+                        column(party, all, PartyState::name, 10),
+                        column(party, all, PartyState::role, 0),
+                        column(party, all, PartyState::state, 0),
+                        evidence(party),
+                        because(party.detail())))
+        .toList();
+  }
+
+  private static String evidence(PartyState party) {
+    boolean used = party.is(Sign.UNASKED) && !party.runs();
+    if (party.evidenceMillis() < 0) {
+      return used ? "not used since the coordinator started" : "no evidence";
+    }
+    return (used ? "used " : "heard ")
+        + Durations.approximate(Duration.ofMillis(party.evidenceMillis()))
+        + " ago";
   }
 
   private static void section(List<String> lines, String title, List<String> rows) {
@@ -92,10 +133,10 @@ final class StatusText {
     List<Margin> margins = found.assessment().margins();
     for (StatusView.KeyView key : status.keys()) {
       lines.add(
-          "  %-8s %-8s %-8s  %d-of-%d  %s%s"
+          "  %s %s %-8s  %d-of-%d  %s%s"
               .formatted(
-                  key.name(),
-                  key.purpose(),
+                  column(key, status.keys(), StatusView.KeyView::name, 8),
+                  column(key, status.keys(), StatusView.KeyView::purpose, 8),
                   KeyType.describe(key.bits()),
                   key.threshold(),
                   key.of(),
@@ -109,8 +150,8 @@ final class StatusText {
           .forEach(
               margin ->
                   lines.add(
-                      "           epoch %d, margin %d: %s"
-                          .formatted(margin.epoch(), margin.spare(), margin.text())));
+                      "           epoch %d, %s: %s"
+                          .formatted(margin.epoch(), margin(margin.spare()), margin.text())));
       found.orders().stream()
           .filter(order -> order.key().equals(key.name()))
           .forEach(

@@ -90,6 +90,8 @@ final class Operator {
   private boolean holds(String condition, String subject) {
     return switch (condition) {
       case "" -> true;
+      // The simulated machines accept a rollback as they start.
+      case "it does not stay up" -> false;
       case "its directory is lost, and a copy of it exists" -> false;
       case "its directory is lost", "its directory is lost, and no copy of it exists" ->
           cast.machines().dead().contains(subject);

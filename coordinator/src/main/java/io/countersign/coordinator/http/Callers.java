@@ -1,0 +1,71 @@
+package io.countersign.coordinator.http;
+
+import io.countersign.coordinator.internal.assessment.Sign;
+import io.countersign.coordinator.internal.assessment.Signs;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** Remembers who called this coordinator when, since it started. Thread-safe. */
+final class Callers {
+  /** A service calls every second. */
+  static final Duration SILENCE = Duration.ofSeconds(15);
+
+  private final LongSupplier nanos;
+  private final long started;
+  private final Map<String, Long> calls = new ConcurrentHashMap<>();
+  private final Map<String, String> states = new ConcurrentHashMap<>();
+
+  Callers(LongSupplier nanos) {
+    this.nanos = nanos;
+    this.started = nanos.getAsLong();
+  }
+
+  /** Notes a call of an authenticated party or card. */
+  void saw(String name) {
+    calls.put(name, nanos.getAsLong());
+  }
+
+  /** Notes the state that a service reports; an earlier release reports none. */
+  void reported(String service, String state) {
+    states.put(service, state.matches("[a-z-]{1,20}") ? state : "");
+  }
+
+  /** Returns the last calls, and the services' states. A coordinator does not ask its standbys. */
+  Signs signs(Ring ring) {
+    List<Sign> used =
+        Stream.concat(
+                calls.keySet().stream(),
+                ring.inForce(Role.COORDINATOR).stream().map(Ring.Party::name))
+            .filter(name -> ring.party(name).filter(party -> party.role() == Role.AGENTS).isEmpty())
+            .map(name -> new Sign(name, Sign.UNASKED, age(name), ""))
+            .toList();
+    return new Signs(used)
+        .with(ring.inForce(Role.SERVICE).stream().map(party -> service(party.name())).toList());
+  }
+
+  private Sign service(String name) {
+    long age = age(name);
+    if (millisSince(calls.getOrDefault(name, started)) > SILENCE.toMillis()) {
+      return new Sign(name, Sign.DOWN, age, "");
+    }
+    String state = states.getOrDefault(name, "");
+    return state.isEmpty()
+        ? new Sign(name, Sign.UNKNOWN, age, "it has not said whether it is sealed")
+        : new Sign(name, state.equals("running") ? Sign.UP : state, age, "");
+  }
+
+  private long age(String name) {
+    Long last = calls.get(name);
+    return last == null ? -1 : millisSince(last);
+  }
+
+  private long millisSince(long then) {
+    return Duration.ofNanos(nanos.getAsLong() - then).toMillis();
+  }
+}

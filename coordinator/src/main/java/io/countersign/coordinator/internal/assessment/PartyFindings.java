@@ -1,0 +1,143 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds the nodes that are not known to work, other than devices and approvers' nodes. */
+public final class PartyFindings {
+  private final Ring ring;
+  private final List<PartyState> parties;
+
+  PartyFindings(Ring ring, List<PartyState> parties) {
+    this.ring = ring;
+    this.parties = parties;
+  }
+
+  List<Finding> find() {
+    return parties.stream()
+        .filter(party -> party.runs() && !party.is(Sign.UP) && !party.is(Sign.UNASKED))
+        .flatMap(party -> of(party).stream())
+        .toList();
+  }
+
+  private Optional<Finding> of(PartyState party) {
+    return switch (Role.ofLabel(party.role())) {
+      // DeviceFindings has these, because a device answers only through its message server.
+      case DEVICE, MESSAGE_SERVER -> Optional.empty();
+      case REQUESTER -> Optional.empty();
+      case AGENTS ->
+          party.is(Sign.UNKNOWN)
+              ? Optional.of(silent("approvers", "approvers' node", party, ""))
+              : Optional.empty();
+      case COORDINATOR ->
+          party.is(Sign.HALTED)
+              ? Optional.empty()
+              : Optional.of(silent("coordinator", "coordinator", party, ""));
+      case HEARTBEAT ->
+          Optional.of(
+              silent(
+                  "source",
+                  "heartbeat source",
+                  party,
+                  effect(party, GuardPolicy::sources, GuardPolicy::need)));
+      case SATELLITE ->
+          Optional.of(
+              silent(
+                  "satellite",
+                  "satellite",
+                  party,
+                  effect(party, GuardPolicy::satellites, GuardPolicy::needSatellites)));
+      case SERVICE -> Optional.of(service(party));
+    };
+  }
+
+  private Finding silent(String kind, String noun, PartyState party, String effect) {
+    String name = party.name();
+    String subject = noun + " " + name;
+    Step doctor = Cures.at(ring, name, Step.run("doctor"));
+    if (party.is(Sign.DOWN)) {
+      String text = party.detail().isEmpty() ? "does not answer" : party.detail();
+      return new Finding(
+          kind + "-down", subject, State.NEEDS_STEP, text + effect, Cures.revive(ring, name));
+    }
+    return party.is(Sign.UNHEARD)
+        ? Finding.of(
+            kind + "-unheard",
+            subject,
+            State.NEEDS_STEP,
+            party.detail(),
+            doctor,
+            Step.byHand("let its UDP datagrams pass to those devices"))
+        : Finding.of(
+            kind + "-unknown",
+            subject,
+            State.UNKNOWN,
+            "is not known to work, because " + party.detail(),
+            doctor);
+  }
+
+  /**
+   * Returns what the silent ones among a guard's parties mean for the devices, after a semicolon.
+   */
+  private String effect(
+      PartyState party,
+      Function<GuardPolicy, List<String>> members,
+      Function<GuardPolicy, Integer> need) {
+    List<String> tight = new ArrayList<>();
+    List<String> disarmed = new ArrayList<>();
+    for (Ring.Party device : ring.inForce(Role.DEVICE)) {
+      Optional<GuardPolicy> guard =
+          ring.guard(device.name()).filter(one -> members.apply(one).contains(party.name()));
+      if (guard.isPresent()) {
+        List<String> names = members.apply(guard.get());
+        long spare =
+            parties.stream().filter(one -> names.contains(one.name()) && !one.is(Sign.DOWN)).count()
+                - need.apply(guard.get());
+        if (spare <= 0) {
+          (spare == 0 ? tight : disarmed).add(device.name());
+        }
+      }
+    }
+    if (!disarmed.isEmpty()) {
+      return "; too few are left to arm " + Wording.list(disarmed);
+    }
+    return tight.isEmpty() ? "" : "; one more loss disarms " + Wording.list(tight);
+  }
+
+  private Finding service(PartyState party) {
+    String name = party.name();
+    if (party.is(Sign.DOWN)) {
+      return serviceDown(ring, name);
+    }
+    if (party.is(Sign.UNKNOWN)) {
+      return silent("service", "crypto service", party, "");
+    }
+    boolean sealed = party.is(Sign.SEALED) || party.is("unsealing");
+    return Finding.of(
+        sealed ? "service-sealed" : "service-not-ready",
+        "crypto service " + name,
+        State.NEEDS_STEP,
+        "is %s, and serves no application".formatted(party.state()),
+        sealed ? unseal(name) : Step.run("service", "status", "--node", name));
+  }
+
+  /** Returns the finding for a crypto service that does not answer. */
+  public static Finding serviceDown(Ring ring, String node) {
+    List<Step> cure = new ArrayList<>(Cures.revive(ring, node));
+    cure.removeIf(step -> step.command().equals(unseal(node).command()));
+    cure.add(unseal(node));
+    return new Finding(
+        "service-down", "crypto service " + node, State.NEEDS_STEP, "does not answer", cure);
+  }
+
+  private static Step unseal(String node) {
+    return Step.run("service", "unseal", "--node", node)
+        .approvedBy("the approvers of its unwrap key");
+  }
+}

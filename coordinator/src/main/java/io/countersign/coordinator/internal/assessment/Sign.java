@@ -1,0 +1,36 @@
+package io.countersign.coordinator.internal.assessment;
+
+/**
+ * The latest evidence of one party.
+ *
+ * @param millis its age; -1 if there is none
+ * @param detail what the state leaves out; may be empty
+ */
+public record Sign(String name, String state, long millis, String detail) {
+  public static final String UP = "up";
+  public static final String DOWN = "down";
+  public static final String HALTED = "halted";
+  public static final String LOCKED = "locked";
+  public static final String LOST = "lost";
+  public static final String SEALED = "sealed";
+  public static final String UNKNOWN = "unknown";
+
+  /** A source or satellite that only some of its devices hear. */
+  public static final String UNHEARD = "unheard";
+
+  /** A party that is not polled, such as a person. The age is that of its last call. */
+  public static final String UNASKED = "unasked";
+
+  public Sign {
+    state = Finding.printable(state);
+    detail = Finding.printable(detail);
+  }
+
+  public static Sign unknown(String name, String why) {
+    return new Sign(name, UNKNOWN, -1, why);
+  }
+
+  public boolean is(String wanted) {
+    return state.equals(wanted);
+  }
+}

@@ -1,0 +1,41 @@
+package io.countersign.coordinator.internal.status;
+
+import io.countersign.coordinator.internal.assessment.Sign;
+import io.countersign.coordinator.internal.health.Health;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.node.KeptCard;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Judges a person's card by the reports of the nodes that hold or serve its key. */
+public final class KeptCards {
+  /** One usable copy suffices, and a card is lost only if every node says so. */
+  private static final List<String> BEST_FIRST =
+      List.of(Sign.UP, Sign.UNKNOWN, Sign.LOCKED, Sign.DOWN, Sign.LOST);
+
+  private KeptCards() {}
+
+  /** Returns the state, without an age; nothing for a card that no node keeps. */
+  public static Optional<Sign> of(Ring ring, Health health, Ring.Agent card) {
+    return ring.policy().delegations().trustedBy(card.name()).stream()
+        .map(node -> at(node, health, card))
+        .min(Comparator.comparing(sign -> BEST_FIRST.indexOf(sign.state())));
+  }
+
+  private static Sign at(String node, Health health, Ring.Agent card) {
+    String name = card.name();
+    if (health.node(node).filter(Health.Node::reachable).isEmpty()) {
+      return new Sign(name, Sign.DOWN, -1, node + " does not answer");
+    }
+    return KeptCard.read(health.policyOf(name, node), card.serial())
+        .map(
+            kept ->
+                switch (kept) {
+                  case USABLE -> new Sign(name, Sign.UP, -1, "");
+                  case LOCKED -> new Sign(name, Sign.LOCKED, -1, "at " + node);
+                  case GONE -> new Sign(name, Sign.LOST, -1, node + " does not have its key");
+                })
+        .orElseGet(() -> Sign.unknown(name, node + " does not say whether it has the key"));
+  }
+}

@@ -1,0 +1,120 @@
+package io.countersign.coordinator.internal.status;
+
+import io.countersign.coordinator.internal.assessment.Sign;
+import io.countersign.coordinator.internal.assessment.Signs;
+import io.countersign.coordinator.internal.assessment.Wording;
+import io.countersign.coordinator.internal.health.Health;
+import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.protocol.evidence.Delegations;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Derives from the probes what is known of approvers' nodes, their cards, sources and satellites.
+ *
+ * @param now monotonic time
+ */
+record NodeSigns(Ring ring, HealthBoard board, Instant now) {
+  Signs all() {
+    List<Sign> all = new ArrayList<>();
+    ring.inForce(Role.AGENTS).forEach(node -> all.add(approvers(node.name())));
+    ring.inForce(Role.HEARTBEAT)
+        .forEach(
+            node ->
+                all.add(heard(node.name(), GuardPolicy::sources, GuardPolicy::disarmAfterMillis)));
+    ring.inForce(Role.SATELLITE)
+        .forEach(
+            node -> all.add(heard(node.name(), GuardPolicy::satellites, GuardPolicy::wordMillis)));
+    Delegations record = ring.policy().delegations();
+    Stream.concat(
+            record.held().stream().map(Delegations.Held::name),
+            record.served().stream().map(Delegations.Served::name))
+        .flatMap(name -> ring.agent(name).stream())
+        .filter(card -> !card.revoked())
+        .flatMap(card -> KeptCards.of(ring, board.latest(), card).stream())
+        .forEach(card -> all.add(dated(card)));
+    return new Signs(all);
+  }
+
+  private Sign dated(Sign card) {
+    long age =
+        ring.policy().delegations().trustedBy(card.name()).stream()
+            .mapToLong(node -> approvers(node).millis())
+            .filter(millis -> millis >= 0)
+            .min()
+            .orElse(-1);
+    return card.is(Sign.UNKNOWN) ? card : new Sign(card.name(), card.state(), age, card.detail());
+  }
+
+  private Sign approvers(String name) {
+    Health health = board.latest();
+    Optional<Health.Node> node = health.node(name);
+    long age =
+        node.map(one -> Math.max(0, Duration.between(one.lastAnswer(), now).toMillis()))
+            .orElse(-1L);
+    return health
+        .whyHalted(name)
+        .map(why -> new Sign(name, Sign.HALTED, age, why))
+        .orElseGet(
+            () ->
+                new Sign(
+                    name,
+                    node.filter(Health.Node::reachable).isPresent() ? Sign.UP : Sign.DOWN,
+                    age,
+                    ""));
+  }
+
+  /** Only devices hear these nodes. One is silent once it no longer counts for a guard. */
+  private Sign heard(
+      String name, Function<GuardPolicy, List<String>> members, Function<GuardPolicy, Long> limit) {
+    List<GuardPolicy> guards =
+        ring.inForce(Role.DEVICE).stream()
+            .flatMap(device -> ring.guard(device.name()).stream())
+            .filter(guard -> members.apply(guard).contains(name))
+            .toList();
+    if (guards.isEmpty()) {
+      return new Sign(name, Sign.UNASKED, -1, "it guards no device");
+    }
+    List<Long> ages = new ArrayList<>();
+    List<String> deaf = new ArrayList<>();
+    for (GuardPolicy guard : guards) {
+      Optional<Long> silence = silence(guard.device(), name);
+      silence.ifPresent(ages::add);
+      if (silence.filter(millis -> millis > limit.apply(guard)).isPresent()) {
+        deaf.add(guard.device());
+      }
+    }
+    if (ages.isEmpty()) {
+      return Sign.unknown(name, "no device reports it");
+    }
+    long age = ages.stream().min(Long::compare).orElseThrow();
+    return deaf.isEmpty()
+        ? new Sign(name, Sign.UP, age, "")
+        : new Sign(
+            name,
+            deaf.size() == ages.size() ? Sign.DOWN : Sign.UNHEARD,
+            age,
+            "is not heard by " + Wording.list(deaf));
+  }
+
+  private Optional<Long> silence(String device, String name) {
+    return board
+        .latest()
+        .device(device)
+        .filter(Health.Device::reachable)
+        .map(reachable -> board.sources().get(device))
+        .stream()
+        .flatMap(report -> report.sources().stream())
+        .filter(one -> one.source().equals(name))
+        .findFirst()
+        .map(one -> Math.max(0, one.millis()));
+  }
+}
