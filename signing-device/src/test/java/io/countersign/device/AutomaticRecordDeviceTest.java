@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.testing.RecordRequests;
@@ -80,7 +81,7 @@ class AutomaticRecordDeviceTest {
 
     var signer = Bench.TEST_RING.identity(TestRing.COORDINATOR);
     SignedRequest forADay =
-        AutomaticRecord.request(
+        AutomaticDrafts.request(
             ring, commit, TestRing.COORDINATOR, signer::sign, Bench.NOW, Duration.ofDays(1));
     assertThat(refusal(forADay, commit)).isEqualTo(AutomaticRecord.CHECK);
   }

@@ -12,7 +12,7 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord.Commit;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts.Commit;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;

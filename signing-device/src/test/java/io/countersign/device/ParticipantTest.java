@@ -16,7 +16,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Software;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord.Commit;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts.Commit;
 import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.reshare.internal.AppliedStatement;

@@ -13,7 +13,7 @@ import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
@@ -101,7 +101,7 @@ class PrepareChecksTest {
         ReshareOrder.holders(ring.configuration(), Bench.mainKey().record());
     PEOPLE.take(ring, RingChange.of(ring).reshare(MAIN, 2, holders));
     TestResharing resharing = new TestResharing(Bench.TEST_RING);
-    AutomaticRecord.Commit commit =
+    AutomaticDrafts.Commit commit =
         resharing.run(ReshareOrder.pending(ring, Bench.NOW).get(0), "device-1");
     Jws.Unsigned draft = resharing.draft(ring, List.of(commit), List.of(), Bench.NOW);
 

@@ -16,7 +16,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.change.Renewal;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord.Commit;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts.Commit;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.testing.RecordRequests;

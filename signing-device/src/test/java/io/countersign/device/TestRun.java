@@ -1,7 +1,7 @@
 package io.countersign.device;
 
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.reshare.internal.ReshareMessage.Acknowledged;
@@ -86,7 +86,7 @@ final class TestRun {
   }
 
   /** Runs all remaining steps. */
-  AutomaticRecord.Commit finish() {
+  AutomaticDrafts.Commit finish() {
     List<Dealt> dealings = deal();
     Map<String, ReshareMessage> replies = deliver(dealings);
     if (run.needsTrial()) {
@@ -97,6 +97,6 @@ final class TestRun {
     replies.forEach(
         (target, reply) -> signatures.put(target, as(Acknowledged.class, reply).signature()));
     PublicRecord sharing = run.sharing(dealings.stream().map(Dealt::dealing).toList());
-    return new AutomaticRecord.Commit(run.order(), sharing, signatures);
+    return new AutomaticDrafts.Commit(run.order(), sharing, signatures);
   }
 }

@@ -7,9 +7,9 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.oidc.IdToken;
-import io.countersign.protocol.evidence.internal.oidc.IssuerKeys;
 import io.countersign.protocol.evidence.internal.oidc.JobCall;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
+import io.countersign.protocol.evidence.internal.oidc.JwkSets;
 import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -61,7 +61,7 @@ final class Identities {
   private static Part issuerKeys() {
     Map<String, Object> key =
         new TreeMap<>(new RSAKey.Builder(SampleKey.PUBLIC).keyID("a").build().toJSONObject());
-    return Part.json(IssuerKeys::read, Map.of("keys", List.of(key, Map.of("kty", "EC"))));
+    return Part.json(JwkSets::read, Map.of("keys", List.of(key, Map.of("kty", "EC"))));
   }
 
   private static Part jobCall(MockIssuer.Job job, Ring ring) {

@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.unwrap.DomainRoots;
 import io.countersign.protocol.internal.unwrap.RingSecret;
+import io.countersign.protocol.internal.unwrap.RootSecrets;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.internal.unwrap.WrappedSecret;
 import io.countersign.protocol.testing.TestRing;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Who gets a domain's root key without a capsule of their own. */
 class DomainRootsTest {
   private static final Services.Domain DOMAIN = new Services.Domain("live", false, KEY, "", 0);
-  private static final RingSecret DERIVED = DomainRoots.derivedRoot(DOMAIN);
+  private static final RingSecret DERIVED = RootSecrets.derivedRoot(DOMAIN);
   private static final String STORED = DomainRoots.describe("ab".repeat(16), DOMAIN);
 
   private final UnwrapRing ring = new UnwrapRing();
@@ -49,7 +50,7 @@ class DomainRootsTest {
   }
 
   private RingSecret capsuleOf(String owner) {
-    return DomainRoots.handedOver(
+    return RootSecrets.handedOver(
         WrappedSecret.wrap(ring.ring(), KEY, owner, STORED, new byte[] {7}, new SecureRandom()));
   }
 
@@ -101,7 +102,7 @@ class DomainRootsTest {
     refused(DERIVED, "no such derived root key");
     recordThatTheRootIsDerived();
     refused(
-        DomainRoots.derivedRoot(new Services.Domain("other", false, KEY, "", 0)),
+        RootSecrets.derivedRoot(new Services.Domain("other", false, KEY, "", 0)),
         "no such derived root key");
     askAsTheRequester();
     refused(DERIVED, "no service of the domain");

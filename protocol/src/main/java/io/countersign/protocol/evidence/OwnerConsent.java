@@ -203,7 +203,7 @@ public final class OwnerConsent {
     Configuration next =
         given
             .changes()
-            .applyTo(before.configuration(), RecordDraft.following(before, before.record));
+            .applyTo(before.configuration(), RingSuccession.following(before, before.record));
     int version = versionFor(before, next);
     RingView unused = before.next(next, Octets.of(octets).sha256(), version);
     return needed(before, next, version).stream()

@@ -4,7 +4,7 @@ import static io.countersign.protocol.evidence.RingSuccession.require;
 
 import io.countersign.protocol.evidence.internal.access.LookAlikes;
 import io.countersign.protocol.evidence.internal.access.Roster;
-import io.countersign.protocol.evidence.internal.access.SmallestSets;
+import io.countersign.protocol.evidence.internal.access.SoleHolders;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
 import io.countersign.protocol.evidence.internal.manufacturer.ManufacturerChain;
@@ -247,10 +247,10 @@ final class ProposalRules {
 
   /** A key that one holder could use already is exempt, and so is a new key in such a ring. */
   private static void checkNobodySignsAlone(RingView before, Configuration next, KeyRecord key) {
-    Optional<String> sole = SmallestSets.soleHolder(next, key);
+    Optional<String> sole = SoleHolders.soleHolder(next, key);
     KeyRecord was = before.keys.getOrDefault(key.name(), before.swa()).record();
     require(
-        sole.isEmpty() || SmallestSets.soleHolder(before.configuration(), was).isPresent(),
+        sole.isEmpty() || SoleHolders.soleHolder(before.configuration(), was).isPresent(),
         "%s alone could sign with key %s%s"
             .formatted(sole.orElse(""), key.name(), remedy(next, sole.orElse(""))));
   }

@@ -89,20 +89,7 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
 
   /** Returns the same content, renumbered to follow the current record. */
   public static RingRecord following(Ring ring, RingRecord wanted) {
-    return following(ring.view(), wanted);
-  }
-
-  static RingRecord following(RingView view, RingRecord wanted) {
-    return new RingRecord(
-        wanted.v(),
-        wanted.ring(),
-        view.record.sequence() + 1,
-        view.hash.hex(),
-        wanted.issued(),
-        wanted.parties(),
-        wanted.agents(),
-        wanted.keys(),
-        wanted.guards());
+    return RingSuccession.following(ring.view(), wanted);
   }
 
   private static Jws.Unsigned unsigned(RingView view, ChangeRecord record) {

@@ -46,6 +46,20 @@ final class RingSuccession {
         "it changes nothing");
   }
 
+  /** Returns the same content, renumbered to follow a record. */
+  static RingRecord following(RingView view, RingRecord wanted) {
+    return new RingRecord(
+        wanted.v(),
+        wanted.ring(),
+        view.record.sequence() + 1,
+        view.hash.hex(),
+        wanted.issued(),
+        wanted.parties(),
+        wanted.agents(),
+        wanted.keys(),
+        wanted.guards());
+  }
+
   /** From version 3 on, rejects a return to an earlier version and its weaker rules. */
   static void checkVersion(RingView before, int version) {
     require(

@@ -1,14 +1,12 @@
 package io.countersign.protocol.thresholdrsa;
 
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
-import io.countersign.protocol.internal.ed25519.NonceCommitment;
 import io.countersign.protocol.internal.ed25519.Point;
 import io.countersign.protocol.internal.ed25519.Scalars;
 import io.countersign.protocol.internal.ed25519.SigningPackage;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +18,6 @@ import java.util.TreeMap;
  * blame needs no proofs. It uses no secret.
  */
 public final class FrostCombiner {
-  static final int PARTIAL_BYTES = Scalars.BYTES + SigningPackage.SUMMARY_BYTES;
 
   private FrostCombiner() {}
 
@@ -47,8 +44,9 @@ public final class FrostCombiner {
     byte[] key = FrostRecords.key(record);
     SigningPackage signing =
         message.isPresent()
-            ? SigningPackage.of(key, decode(commitments), message.get().toByteArray())
-            : SigningPackage.ofSummary(key, decode(commitments), stated.get(0).toByteArray());
+            ? SigningPackage.of(key, FrostNonces.decode(commitments), message.get().toByteArray())
+            : SigningPackage.ofSummary(
+                key, FrostNonces.decode(commitments), stated.get(0).toByteArray());
     Octets summary = Octets.of(signing.summary());
     Optional<Signature> signature =
         Signature.ifVerifies(
@@ -75,30 +73,17 @@ public final class FrostCombiner {
    * Returns true if a signature answers the challenge that one of its partial signatures states.
    */
   public static boolean answers(PublicRecord record, Octets partial, Octets signature) {
-    return partial.length() == PARTIAL_BYTES
+    return partial.length() == FrostNonces.PARTIAL_BYTES
         && SigningPackage.answers(
             Point.decode(record.modulus()),
             summary(partial).toByteArray(),
             signature.toByteArray());
   }
 
-  static Map<Integer, NonceCommitment> decode(Map<Integer, Octets> commitments) {
-    Map<Integer, NonceCommitment> decoded = new HashMap<>();
-    commitments.forEach(
-        (device, commitment) -> {
-          try {
-            decoded.put(device, NonceCommitment.decode(commitment.toByteArray()));
-          } catch (IllegalArgumentException e) {
-            throw new CheckFailed(
-                "vote:commitment", "a nonce commitment is outside of its group", device);
-          }
-        });
-    return decoded;
-  }
-
   private static BigInteger share(int device, Octets partial) {
-    if (partial.length() != PARTIAL_BYTES) {
-      throw new CheckFailed("partial:length", "need " + PARTIAL_BYTES + " bytes", device);
+    if (partial.length() != FrostNonces.PARTIAL_BYTES) {
+      throw new CheckFailed(
+          "partial:length", "need " + FrostNonces.PARTIAL_BYTES + " bytes", device);
     }
     try {
       return Scalars.decode(Arrays.copyOf(partial.toByteArray(), Scalars.BYTES));
@@ -108,6 +93,7 @@ public final class FrostCombiner {
   }
 
   private static Octets summary(Octets partial) {
-    return Octets.of(Arrays.copyOfRange(partial.toByteArray(), Scalars.BYTES, PARTIAL_BYTES));
+    return Octets.of(
+        Arrays.copyOfRange(partial.toByteArray(), Scalars.BYTES, FrostNonces.PARTIAL_BYTES));
   }
 }

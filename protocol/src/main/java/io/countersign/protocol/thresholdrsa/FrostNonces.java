@@ -18,6 +18,8 @@ import java.util.Map;
  * <p>Secrets: the nonces, inside the engine, and never stored. Thread-safe.
  */
 public final class FrostNonces implements AutoCloseable {
+  static final int PARTIAL_BYTES = Scalars.BYTES + SigningPackage.SUMMARY_BYTES;
+
   private final SecretList nonces;
   private final NonceCommitment commitment;
   private boolean spent;
@@ -78,7 +80,7 @@ public final class FrostNonces implements AutoCloseable {
       if (!commitment().equals(others.remove(share.device()))) {
         throw new CheckFailed("votes", "the list lacks this device's own commitment");
       }
-      Map<Integer, NonceCommitment> list = FrostCombiner.decode(others);
+      Map<Integer, NonceCommitment> list = decode(others);
       list.put(share.device(), commitment);
       SigningPackage signing =
           SigningPackage.of(FrostRecords.key(record), list, message.toByteArray());
@@ -88,7 +90,7 @@ public final class FrostNonces implements AutoCloseable {
         BigInteger z =
             SecretScalars.response(share.secret(0), signing.weight(share.device()), nonce);
         return Octets.of(
-            ByteBuffer.allocate(FrostCombiner.PARTIAL_BYTES)
+            ByteBuffer.allocate(PARTIAL_BYTES)
                 .put(Scalars.encode(z))
                 .put(signing.summary())
                 .array());
@@ -107,5 +109,19 @@ public final class FrostNonces implements AutoCloseable {
   @Override
   public String toString() {
     return "FrostNonces[redacted]";
+  }
+
+  static Map<Integer, NonceCommitment> decode(Map<Integer, Octets> commitments) {
+    Map<Integer, NonceCommitment> decoded = new HashMap<>();
+    commitments.forEach(
+        (device, commitment) -> {
+          try {
+            decoded.put(device, NonceCommitment.decode(commitment.toByteArray()));
+          } catch (IllegalArgumentException e) {
+            throw new CheckFailed(
+                "vote:commitment", "a nonce commitment is outside of its group", device);
+          }
+        });
+    return decoded;
   }
 }

@@ -8,8 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.evidence.Custody.Holder;
 import io.countersign.protocol.evidence.Custody.Storage;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts.Commit;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord.Commit;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import io.countersign.protocol.internal.record.ProposedRecord;
@@ -111,7 +112,7 @@ class ResharingRulesTest extends PeopleRingFixture {
     assertThatThrownBy(() -> resharing.draft(ring, List.of(), List.of("device-1"), now))
         .isInstanceOf(EvidenceException.class);
     resharing.commit(ring, SWA);
-    resharing.take(ring, resharing.draft(ring, List.of(), AutomaticRecord.removable(ring), now));
+    resharing.take(ring, resharing.draft(ring, List.of(), AutomaticDrafts.removable(ring), now));
 
     Ring.KeySet after = ring.key(MAIN).orElseThrow();
     assertThat(after.publicKey()).isEqualTo(main.publicKey());

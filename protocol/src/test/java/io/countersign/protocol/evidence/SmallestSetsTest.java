@@ -3,7 +3,7 @@ package io.countersign.protocol.evidence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.protocol.evidence.internal.access.SmallestSets;
-import io.countersign.protocol.evidence.internal.access.SmallestSets.Approver;
+import io.countersign.protocol.evidence.internal.access.SoleHolders.Approver;
 import io.countersign.protocol.testing.TestDelegation;
 import java.util.ArrayList;
 import java.util.HashMap;

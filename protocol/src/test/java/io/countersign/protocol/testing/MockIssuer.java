@@ -133,7 +133,7 @@ public final class MockIssuer {
   public Job job(Ring ring, Instant from, Map<String, ?> other) throws GeneralSecurityException {
     IdentitySigner key = freshKey();
     return new Job(
-        JobCredential.create(
+        IdToken.credential(
             IdToken.parse(token(ring, from, other)),
             List.copyOf(identity().keys().values()),
             key.publicKey()),

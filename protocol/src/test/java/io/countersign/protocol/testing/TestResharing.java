@@ -11,7 +11,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.thresholdrsa.KeyId;
@@ -86,7 +86,7 @@ public final class TestResharing {
   }
 
   /** Runs an order from its first sources. All new devices but the absent ones acknowledge. */
-  public AutomaticRecord.Commit run(ReshareOrder order, String... absent) {
+  public AutomaticDrafts.Commit run(ReshareOrder order, String... absent) {
     PublicRecord old = order.source();
     List<Integer> sources =
         order.sources().stream().map(KeyRecord.Device::index).limit(old.threshold().t()).toList();
@@ -114,21 +114,21 @@ public final class TestResharing {
     dealt.forEach(SubShares::close);
     shares.put(next.keyId(), held);
     List.of(absent).forEach(name -> Objects.requireNonNull(acknowledgements.remove(name), name));
-    return new AutomaticRecord.Commit(order, next, acknowledgements);
+    return new AutomaticDrafts.Commit(order, next, acknowledgements);
   }
 
   /** Returns the coordinator's unsigned automatic record. */
   public Jws.Unsigned draft(
-      Ring ring, List<AutomaticRecord.Commit> commits, List<String> departures, Instant now) {
+      Ring ring, List<AutomaticDrafts.Commit> commits, List<String> departures, Instant now) {
     Jws.Signer signer = made.identity(TestRing.COORDINATOR)::sign;
-    return AutomaticRecord.draft(ring, commits, departures, TestRing.COORDINATOR, signer, now)
+    return AutomaticDrafts.draft(ring, commits, departures, TestRing.COORDINATOR, signer, now)
         .unsigned();
   }
 
   /** Returns the coordinator's request that declares a document automatic, whatever it is. */
   public SignedRequest request(Ring ring, byte[] document, Instant now) {
     Jws.Signer signer = made.identity(TestRing.COORDINATOR)::sign;
-    return AutomaticRecord.request(
+    return AutomaticDrafts.request(
         ring, document, TestRing.COORDINATOR, signer, now, Duration.ofHours(1));
   }
 
@@ -143,7 +143,7 @@ public final class TestResharing {
   public String commit(Ring ring, String key, String... absent) {
     Instant now = Instant.now();
     ReshareOrder order = ReshareOrder.pending(ring, key, now).orElseThrow();
-    AutomaticRecord.Commit made = run(order, absent);
+    AutomaticDrafts.Commit made = run(order, absent);
     return take(
         ring,
         draft(
@@ -153,7 +153,7 @@ public final class TestResharing {
             now));
   }
 
-  private AutomaticRecord.Commit withFirstContinuityKeys(AutomaticRecord.Commit made) {
+  private AutomaticDrafts.Commit withFirstContinuityKeys(AutomaticDrafts.Commit made) {
     ReshareOrder order = made.order();
     Map<String, Octets> keys = new HashMap<>();
     made.acknowledgements()
@@ -171,6 +171,6 @@ public final class TestResharing {
                 key,
                 list,
                 signed -> Octets.of(identity(name).sign(signed.toByteArray()))));
-    return new AutomaticRecord.Commit(order, made.shared(), keys);
+    return new AutomaticDrafts.Commit(order, made.shared(), keys);
   }
 }

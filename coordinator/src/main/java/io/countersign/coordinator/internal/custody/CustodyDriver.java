@@ -5,6 +5,7 @@ import io.countersign.coordinator.internal.health.Health;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
@@ -142,7 +143,7 @@ public final class CustodyDriver {
     if (orders.values().stream().anyMatch(order -> order.isAdvancing(turn))) {
       return;
     }
-    List<AutomaticRecord.Commit> commits =
+    List<AutomaticDrafts.Commit> commits =
         orders.values().stream()
             .filter(order -> !givesWay(order) && precedingKeys(order).isEmpty())
             .flatMap(order -> order.result().stream())

@@ -3,7 +3,7 @@ package io.countersign.coordinator.internal.custody;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.internal.custody.CustodyInput.Finding;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
@@ -216,7 +216,7 @@ final class Distribution {
   }
 
   /** Sends what is due. Returns the result once there are enough acknowledgements. */
-  Optional<AutomaticRecord.Commit> settle(Turn turn) {
+  Optional<AutomaticDrafts.Commit> settle(Turn turn) {
     PublicRecord sharing = shared;
     if (sharing != null) {
       verifyAcknowledgements(turn, sharing);
@@ -229,7 +229,7 @@ final class Distribution {
     if (sharing != null
         && devices.suffice(turn, acknowledgements.keySet())
         && (awaited().isEmpty() || turn.hasPassed(TIMEOUT, progress))) {
-      return Optional.of(new AutomaticRecord.Commit(devices.order(), sharing, acknowledgements));
+      return Optional.of(new AutomaticDrafts.Commit(devices.order(), sharing, acknowledgements));
     }
     if (!devices.suffice(turn, targets)) {
       failure = "too few new holders are left: " + String.join(", ", losses);

@@ -2,7 +2,7 @@ package io.countersign.coordinator.internal.custody;
 
 import io.countersign.coordinator.CustodyView;
 import io.countersign.protocol.evidence.KeyEpochs;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.reshare.internal.RunHeader;
@@ -50,7 +50,7 @@ final class OrderProgress {
   private String lastFailure = "";
   private @Nullable Invitation invitation;
   private @Nullable Distribution distribution;
-  private AutomaticRecord.@Nullable Commit result;
+  private AutomaticDrafts.@Nullable Commit result;
 
   OrderProgress(ReshareOrder order) {
     this.devices = new Participants(order);
@@ -128,7 +128,7 @@ final class OrderProgress {
   }
 
   private void settle(Turn turn, Distribution distributing) {
-    Optional<AutomaticRecord.Commit> commit = distributing.settle(turn);
+    Optional<AutomaticDrafts.Commit> commit = distributing.settle(turn);
     if (commit.isPresent()) {
       distribution = null;
       result = commit.get();
@@ -173,9 +173,9 @@ final class OrderProgress {
   }
 
   /** Returns the sharing and acknowledgements, once there are enough. */
-  Optional<AutomaticRecord.Commit> result() {
+  Optional<AutomaticDrafts.Commit> result() {
     return Optional.ofNullable(result)
-        .map(done -> new AutomaticRecord.Commit(order(), done.shared(), done.acknowledgements()));
+        .map(done -> new AutomaticDrafts.Commit(order(), done.shared(), done.acknowledgements()));
   }
 
   /**

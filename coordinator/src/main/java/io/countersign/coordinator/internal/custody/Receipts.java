@@ -4,7 +4,7 @@ import io.countersign.coordinator.CustodyView;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.reshare.internal.AppliedStatement;
 import io.countersign.protocol.reshare.internal.DestructionReceipt;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
@@ -58,7 +58,7 @@ final class Receipts {
       }
       held.put(key.name(), last);
     }
-    List<String> removable = AutomaticRecord.removable(ring);
+    List<String> removable = AutomaticDrafts.removable(ring);
     keyless.keySet().retainAll(removable);
     removable.forEach(device -> keyless.putIfAbsent(device, turn.now()));
   }

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.internal.record.ProposedRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -224,7 +225,7 @@ final class RecordSigning {
       if (request == null || !isValid(turn, request.request().notAfter())) {
         byte[] document = current.document.toByteArray();
         request =
-            AutomaticRecord.request(
+            AutomaticDrafts.request(
                 turn.ring(), document, coordinator, identity, turn.wallClock(), VALIDITY);
         current.unconfirmed = request;
       }
@@ -240,7 +241,7 @@ final class RecordSigning {
   }
 
   /** Starts to draft the next record, unless one is on its way. */
-  void begin(Turn turn, List<AutomaticRecord.Commit> commits, List<String> departures) {
+  void begin(Turn turn, List<AutomaticDrafts.Commit> commits, List<String> departures) {
     if (isBusy() || isHeld(turn) || turn.now().isBefore(draftNotBefore)) {
       return;
     }
@@ -252,12 +253,12 @@ final class RecordSigning {
 
   /** Leaves out commits from the end until the record is valid: it may be too large. */
   private CustodyInput drafted(
-      Ring ring, List<AutomaticRecord.Commit> commits, List<String> departures, Instant now) {
+      Ring ring, List<AutomaticDrafts.Commit> commits, List<String> departures, Instant now) {
     List<Octets> orders = commits.stream().map(commit -> commit.order().id()).toList();
     long sequence = ring.sequence() + 1;
     try {
       byte[] document =
-          AutomaticRecord.draft(ring, commits, departures, coordinator, identity, now)
+          AutomaticDrafts.draft(ring, commits, departures, coordinator, identity, now)
               .unsigned()
               .octets();
       return new CustodyInput.Drafted(sequence, orders, Optional.of(Octets.of(document)), "");

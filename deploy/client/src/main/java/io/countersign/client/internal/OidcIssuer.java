@@ -10,7 +10,7 @@ import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.internal.oidc.IssuerKeys;
+import io.countersign.protocol.evidence.internal.oidc.JwkSets;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.net.URI;
@@ -43,13 +43,13 @@ public final class OidcIssuer {
 
   /** Fetches an issuer's current keys, by OpenID Connect Discovery. */
   public static Map<String, String> keys(String issuer) throws IOException, InterruptedException {
-    return IssuerKeys.read(keySet(issuer, CoordinatorConnection.ANSWER, Retries.BRIEF));
+    return JwkSets.read(keySet(issuer, CoordinatorConnection.ANSWER, Retries.BRIEF));
   }
 
   /** Asks once for an issuer's keys, with a timeout for each of the two answers to begin. */
   public static Map<String, String> keys(String issuer, Duration timeout)
       throws IOException, InterruptedException {
-    return IssuerKeys.read(keySet(issuer, timeout, Retries.NONE));
+    return JwkSets.read(keySet(issuer, timeout, Retries.NONE));
   }
 
   /** Fetches an issuer's JWK Set. */
@@ -71,7 +71,7 @@ public final class OidcIssuer {
 
   /** Reads an issuer's keys from a JWK Set. */
   public static Map<String, String> keys(Path file) throws IOException {
-    return IssuerKeys.read(TextFile.bytes(file, MAX_BYTES));
+    return JwkSets.read(TextFile.bytes(file, MAX_BYTES));
   }
 
   /**

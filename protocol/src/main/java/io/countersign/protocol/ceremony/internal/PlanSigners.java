@@ -3,6 +3,7 @@ package io.countersign.protocol.ceremony.internal;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.internal.access.SmallestSets;
+import io.countersign.protocol.evidence.internal.access.SoleHolders;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +17,7 @@ public final class PlanSigners {
         key.quorums(),
         plan.agents().stream()
             .filter(agent -> agent.keys().contains(key.name()))
-            .map(agent -> new SmallestSets.Approver(agent.name(), agent.device(), agent.node()))
+            .map(agent -> new SoleHolders.Approver(agent.name(), agent.device(), agent.node()))
             .toList());
   }
 

@@ -6,15 +6,10 @@ import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The two requests by which a crypto service gets its domain's root key without a capsule of its
@@ -29,8 +24,7 @@ public final class DomainRoots {
   /** The record version that a node announces if it serves these requests. */
   public static final int READER_VERSION = 4;
 
-  private static final String HMAC = "HmacSHA256";
-  private static final String FROM = ", handed over from ";
+  static final String FROM = ", handed over from ";
   private static final Pattern HANDED_OVER =
       Pattern.compile("(the root key [0-9a-f]{32} of domain ([^ ,]+))" + FROM + "([^ ,]+)");
 
@@ -101,31 +95,16 @@ public final class DomainRoots {
     return services.engines().contains(entry(domain));
   }
 
-  /** Returns the derived root key of a domain: 32 bytes. */
-  public static RingSecret derivedRoot(Services.Domain domain) {
-    return new Derived(domain.unwrapKey(), derived(domain));
-  }
-
-  /** Returns a version from 2 of a domain's root key. No version tells anything of another. */
-  public static RingSecret rotatedRoot(Services.Domain domain, int version) {
-    return new Derived(domain.unwrapKey(), derived(domain, version));
-  }
-
-  /** Returns the root key in a revoked service's capsule, for another service of its domain. */
-  public static RingSecret handedOver(WrappedSecret root) {
-    return new HandedOver(root);
-  }
-
   /** Returns the description of a stored root key. */
   public static String describe(String fingerprint, Services.Domain domain) {
     return "the root key %s of domain %s".formatted(fingerprint, domain.name());
   }
 
-  private static String derived(Services.Domain domain) {
+  static String derived(Services.Domain domain) {
     return "the root key of domain " + domain.name();
   }
 
-  private static String derived(Services.Domain domain, int version) {
+  static String derived(Services.Domain domain, int version) {
     return "version " + version + " of " + derived(domain);
   }
 
@@ -177,51 +156,5 @@ public final class DomainRoots {
             && ring.revokes(handed.group(3)),
         "'%s' is not the root key of a revoked service of domain %s"
             .formatted(Name.printable(document.what()), domain.name()));
-  }
-
-  private record Derived(String key, String what) implements RingSecret {
-    @Override
-    public Ring.KeySet keyIn(Ring ring) {
-      return WrappedSecret.keyIn(ring, key);
-    }
-
-    @Override
-    public UnwrapDocument document(Octets recipient, List<String> without) {
-      return new UnwrapDocument(
-          UnwrapDocument.VERSION, what, Octets.EMPTY, Octets.EMPTY, recipient, without);
-    }
-
-    /** HKDF-Extract, with the label as its salt. */
-    @Override
-    public byte[] open(byte[] root) {
-      try {
-        Mac mac = Mac.getInstance(HMAC);
-        mac.init(new SecretKeySpec(label(key, what).toByteArray(), HMAC));
-        return mac.doFinal(root);
-      } catch (GeneralSecurityException missing) {
-        throw new IllegalStateException("every JDK has " + HMAC, missing);
-      } finally {
-        Arrays.fill(root, (byte) 0);
-      }
-    }
-  }
-
-  private record HandedOver(WrappedSecret former) implements RingSecret {
-    @Override
-    public Ring.KeySet keyIn(Ring ring) {
-      return former.keyIn(ring);
-    }
-
-    @Override
-    public UnwrapDocument document(Octets recipient, List<String> without) {
-      String what = former.what() + FROM + former.requester();
-      return new UnwrapDocument(
-          UnwrapDocument.VERSION, what, former.capsule(), former.proof(), recipient, without);
-    }
-
-    @Override
-    public byte[] open(byte[] root) {
-      return former.open(root);
-    }
   }
 }

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.agent;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.access.SmallestSets;
+import io.countersign.protocol.evidence.internal.access.SoleHolders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,14 +27,14 @@ public record Placement(Ring ring, String name, List<String> devices) {
     if (devices.isEmpty()) {
       return Optional.empty();
     }
-    List<SmallestSets.Approver> more = new ArrayList<>();
-    devices.forEach(device -> more.add(new SmallestSets.Approver(name, device, node)));
+    List<SoleHolders.Approver> more = new ArrayList<>();
+    devices.forEach(device -> more.add(new SoleHolders.Approver(name, device, node)));
     expected.forEach(
         (other, invitedTo) -> {
           if (!other.equals(name) && ring.agent(other).isEmpty()) {
             Names.devices(ring, List.of("all")).stream()
                 .filter(device -> List.of("all", device).contains(invitedTo))
-                .forEach(device -> more.add(new SmallestSets.Approver(other, device, node)));
+                .forEach(device -> more.add(new SoleHolders.Approver(other, device, node)));
           }
         });
     return ring.configuration().keyRecords().stream()

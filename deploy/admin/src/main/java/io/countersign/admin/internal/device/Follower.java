@@ -10,7 +10,7 @@ import io.countersign.coordinator.internal.status.OpenShares;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -143,7 +143,7 @@ public final class Follower {
                     order.phase().equals(CustodyView.COMMITTING) ? RingRecord.SWA : order.key()));
     Ring ring = updater.ring();
     if (goal.orders(view).findAny().isEmpty()
-        && !Collections.disjoint(AutomaticRecord.removable(ring), goal.leaving())
+        && !Collections.disjoint(AutomaticDrafts.removable(ring), goal.leaving())
         && ring.policy().custody().isLocked(RingRecord.SWA)
         && OpenShares.areTooFewToCommit(ring, updater.session().api().locks())) {
       keys.add(RingRecord.SWA);

@@ -54,7 +54,7 @@ final class CiJob implements JobTokens {
   private static Proved prove(ConnectionFile file, IdToken token, IdentitySigner key)
       throws InterruptedException {
     token.claims().requireValidAt(Instant.now().getEpochSecond());
-    return new Proved(token, JobCredential.create(token, moduli(file), key.publicKey()));
+    return new Proved(token, IdToken.credential(token, moduli(file), key.publicKey()));
   }
 
   IdToken token() {

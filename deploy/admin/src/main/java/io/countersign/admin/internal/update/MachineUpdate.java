@@ -11,6 +11,7 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.BuildChoice;
+import io.countersign.deploy.local.internal.BuildTrial;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -168,8 +169,8 @@ public final class MachineUpdate {
         if (node.process().isPresent()) {
           throw local(node.name() + " started meanwhile, on its former build: run this again");
         }
-        node.choice().begin(build.hash());
-        node.choice().keep();
+        new BuildTrial(node.choice()).begin(build.hash());
+        new BuildTrial(node.choice()).keep();
         listener.progress(
             node.name() + ": is not running, and gets the new build at its next start");
       }

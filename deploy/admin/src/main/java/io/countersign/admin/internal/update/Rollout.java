@@ -7,6 +7,7 @@ import io.countersign.admin.internal.session.LiveRing;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.Ticker;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.local.internal.BuildTrial;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.time.internal.Durations;
@@ -70,18 +71,18 @@ final class Rollout {
     if (!begun || (node.process().isPresent() && !node.runs(build))) {
       armed = awaitTurn(node).map(view -> view.isArmed(node.party())).orElse(true);
       listener.progress(node.name() + ": restarting on the new build");
-      node.choice().begin(hash);
+      new BuildTrial(node.choice()).begin(hash);
       node.stop();
       logged = node.logBytes();
     }
     Optional<String> failure = awaitBack(node, true, armed, logged);
     if (failure.isEmpty()) {
-      node.choice().keep();
+      new BuildTrial(node.choice()).keep();
       return;
     }
     listener.progress(
         "%s: %s; returning to the former build".formatted(node.name(), failure.get()));
-    node.choice().undo();
+    new BuildTrial(node.choice()).undo();
     if (node.process().isEmpty() || node.runs(build)) {
       node.stop();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.local.internal.BuildChoice;
+import io.countersign.deploy.local.internal.BuildTrial;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayInputStream;
@@ -83,14 +84,14 @@ class BuildStoreTest {
   @Test
   void anInterruptedTrialKeepsItsWayBack() throws IOException {
     BuildChoice choice = new BuildChoice(work.resolve("node.conf"));
-    choice.begin("a");
-    choice.undo();
+    new BuildTrial(choice).begin("a");
+    new BuildTrial(choice).undo();
     assertThat(choice.chosen()).isEqualTo(BuildChoice.INSTALLED);
-    choice.begin("a");
-    choice.keep();
-    choice.begin("b");
-    choice.begin("c");
-    choice.undo();
+    new BuildTrial(choice).begin("a");
+    new BuildTrial(choice).keep();
+    new BuildTrial(choice).begin("b");
+    new BuildTrial(choice).begin("c");
+    new BuildTrial(choice).undo();
     assertThat(choice.chosen()).isEqualTo("a");
     assertThat(choice.isOnTrial()).isFalse();
   }

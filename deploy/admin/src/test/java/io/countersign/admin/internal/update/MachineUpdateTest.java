@@ -7,6 +7,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.session.FakeRing;
 import io.countersign.deploy.local.ProcessLock;
+import io.countersign.deploy.local.internal.BuildTrial;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.testing.TestRing;
@@ -65,7 +66,7 @@ class MachineUpdateTest {
   void aNodeThatWasLeftOnTrialGoesFirst() throws Exception {
     FakeNode device = machine.add("device-1");
     FakeNode agents = machine.add("agents-2");
-    agents.choice().begin(FakeMachine.HASH);
+    new BuildTrial(agents.choice()).begin(FakeMachine.HASH);
     agents.end();
     machine.ticker.in(10, agents::start);
 

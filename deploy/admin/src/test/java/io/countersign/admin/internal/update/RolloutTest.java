@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.admin.internal.session.FakeRing;
 import io.countersign.admin.internal.session.FakeTicker;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.local.internal.BuildTrial;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
@@ -254,7 +255,7 @@ class RolloutTest {
   @Test
   void aCrashAfterTheChoiceIsContinuedWithTheStop() throws Exception {
     FakeNode device = machine.add("device-1");
-    device.choice().begin(FakeMachine.HASH);
+    new BuildTrial(device.choice()).begin(FakeMachine.HASH);
 
     machine.update();
 
@@ -297,7 +298,7 @@ class RolloutTest {
     device.onNew = FakeNode.Start.UNHEARD;
     ticker.interruptIn(100);
     assertThatThrownBy(machine::update).isInstanceOf(InterruptedException.class);
-    device.choice().undo();
+    new BuildTrial(device.choice()).undo();
 
     assertThatThrownBy(machine::update).hasMessageContaining("It runs the former build again");
 
@@ -319,7 +320,7 @@ class RolloutTest {
   @Test
   void anUnfinishedTrialOfAnotherBuildIsReplaced() throws Exception {
     FakeNode device = machine.add("device-1");
-    device.choice().begin("b".repeat(64));
+    new BuildTrial(device.choice()).begin("b".repeat(64));
     device.end();
 
     machine.update();

@@ -6,7 +6,6 @@ import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.guard.SoftwareHash;
-import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -130,44 +129,12 @@ public record BuildChoice(Path conf) {
     return ring;
   }
 
-  /** Returns true between {@link #begin} and {@link #keep} or {@link #undo}. */
+  /** Returns true during a {@link BuildTrial}. */
   public boolean isOnTrial() {
     return Files.exists(trial());
   }
 
-  /** Chooses a build on trial. The way back of an unfinished trial stays. */
-  public void begin(String hash) throws IOException {
-    if (!isOnTrial()) {
-      PrivateFiles.replace(trial(), chosen() + "\n");
-    }
-    write(hash);
-  }
-
-  /** Ends the trial and keeps the choice. */
-  public void keep() throws IOException {
-    delete(trial());
-  }
-
-  /** Ends the trial and restores the former choice. */
-  public void undo() throws IOException {
-    write(read(trial()).orElse(INSTALLED));
-    delete(trial());
-  }
-
-  private void write(String hash) throws IOException {
-    if (hash.equals(INSTALLED)) {
-      delete(file());
-    } else {
-      PrivateFiles.replace(file(), hash + "\n");
-    }
-  }
-
-  private static void delete(Path file) throws IOException {
-    Files.deleteIfExists(file);
-    PrivateFiles.sync(file.resolveSibling(""));
-  }
-
-  private static Optional<String> read(Path file) throws IOException {
+  static Optional<String> read(Path file) throws IOException {
     try {
       return Optional.of(TextFile.line(file, MAX_BYTES));
     } catch (NoSuchFileException e) {
@@ -175,11 +142,11 @@ public record BuildChoice(Path conf) {
     }
   }
 
-  private Path file() {
+  Path file() {
     return conf.toAbsolutePath().resolveSibling("build");
   }
 
-  private Path trial() {
+  Path trial() {
     return conf.toAbsolutePath().resolveSibling("build.trial");
   }
 }

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.unwrap.DomainRoots;
 import io.countersign.protocol.internal.unwrap.RingSecret;
+import io.countersign.protocol.internal.unwrap.RootSecrets;
 import io.countersign.protocol.internal.unwrap.WrappedSecret;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -115,7 +116,7 @@ final class RootKeys {
   Claim claim() throws IOException {
     if (isDerived()) {
       requireOwnStore();
-      return new Claim(DomainRoots.derivedRoot(domain()), Optional.empty());
+      return new Claim(RootSecrets.derivedRoot(domain()), Optional.empty());
     }
     Map<String, String> stored = capsules(storage.get(ROW).orElseThrow(this::lost));
     Capsule capsule = trusted(node, stored).orElseGet(() -> inherited(stored));
@@ -126,7 +127,7 @@ final class RootKeys {
     }
     WrappedSecret secret = capsule.secret();
     return new Claim(
-        secret.requester().equals(node) ? secret : DomainRoots.handedOver(secret),
+        secret.requester().equals(node) ? secret : RootSecrets.handedOver(secret),
         Optional.of(capsule.fingerprint()));
   }
 
@@ -139,7 +140,7 @@ final class RootKeys {
   }
 
   RingSecret rotated(int version) {
-    return DomainRoots.rotatedRoot(domain(), version);
+    return RootSecrets.rotatedRoot(domain(), version);
   }
 
   /** See {@link Roots#before}. */

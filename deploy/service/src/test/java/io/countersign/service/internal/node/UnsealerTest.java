@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.internal.unwrap.DomainRoots;
 import io.countersign.protocol.internal.unwrap.RingSecret;
+import io.countersign.protocol.internal.unwrap.RootSecrets;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.assessment.State;
@@ -38,8 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A race is played on one thread: the other party acts just before a named step. */
 class UnsealerTest {
   private static final String SILENT = "no heartbeat";
-  private static final RingSecret FIRST = DomainRoots.derivedRoot(ServiceRing.DOMAIN);
-  private static final RingSecret SECOND = DomainRoots.rotatedRoot(ServiceRing.DOMAIN, 2);
+  private static final RingSecret FIRST = RootSecrets.derivedRoot(ServiceRing.DOMAIN);
+  private static final RingSecret SECOND = RootSecrets.rotatedRoot(ServiceRing.DOMAIN, 2);
 
   private final ServiceRing made = new ServiceRing();
   private final Map<String, Runnable> before = new HashMap<>();

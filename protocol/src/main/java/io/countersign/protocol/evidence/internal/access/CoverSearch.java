@@ -58,7 +58,7 @@ final class CoverSearch {
   private List<Holder> best = List.of();
   private long work;
 
-  CoverSearch(int threshold, Map<String, Integer> quorums, List<SmallestSets.Approver> approvers) {
+  CoverSearch(int threshold, Map<String, Integer> quorums, List<SoleHolders.Approver> approvers) {
     this.threshold = threshold;
     List<String> devices = quorums.keySet().stream().sorted().toList();
     this.missing = devices.stream().mapToInt(device -> quorums.getOrDefault(device, 0)).toArray();
@@ -67,7 +67,7 @@ final class CoverSearch {
         .distinct()
         .filter(approver -> quorums.containsKey(approver.device()))
         .collect(
-            Collectors.groupingBy(SmallestSets.Approver::holder, TreeMap::new, Collectors.toList()))
+            Collectors.groupingBy(SoleHolders.Approver::holder, TreeMap::new, Collectors.toList()))
         .forEach((name, own) -> holders.add(holder(name, own, devices)));
     holders.sort(
         Comparator.comparingInt(Holder::weight)
@@ -82,10 +82,10 @@ final class CoverSearch {
   }
 
   /** A person counts once at a device, so roles matter only where they have no card. */
-  private Holder holder(String name, List<SmallestSets.Approver> own, List<String> devices) {
+  private Holder holder(String name, List<SoleHolders.Approver> own, List<String> devices) {
     int[] cards = new int[missing.length];
     Map<Integer, List<String>> roles = new TreeMap<>();
-    for (SmallestSets.Approver approver : own) {
+    for (SoleHolders.Approver approver : own) {
       int d = devices.indexOf(approver.device());
       if (approver.isRole()) {
         roles.computeIfAbsent(d, none -> new ArrayList<>()).add(approver.name());

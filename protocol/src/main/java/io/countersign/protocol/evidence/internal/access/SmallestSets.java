@@ -5,13 +5,12 @@ import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.access.SoleHolders.Approver;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -28,26 +27,6 @@ import java.util.stream.Stream;
 public record SmallestSets(
     List<String> people, List<String> nodes, List<String> mixed, boolean exact) {
   private static final int MOST_NAMES_SHOWN = 8;
-
-  /**
-   * An approver who counts for the key at one device.
-   *
-   * @param node the approvers' node that hosts their card; empty for a person
-   * @param actor the approver, or one holder if the approver is a role
-   */
-  public record Approver(String name, String device, String node, String actor) {
-    public Approver(String name, String device, String node) {
-      this(name, device, node, name);
-    }
-
-    String holder() {
-      return node.isEmpty() ? actor : node;
-    }
-
-    boolean isRole() {
-      return !actor.equals(name);
-    }
-  }
 
   public SmallestSets {
     people = List.copyOf(people);
@@ -73,10 +52,10 @@ public record SmallestSets(
    * use.
    */
   private static SmallestSets of(Configuration content, KeyRecord key) {
-    Map<String, Integer> quorums = quorums(content, key);
-    List<Approver> approvers = approvers(content, key.name());
+    Map<String, Integer> quorums = SoleHolders.quorums(content, key);
+    List<Approver> approvers = SoleHolders.approvers(content, key.name());
     SmallestSets own = of(key.threshold(), quorums, throughHolders(content, approvers));
-    List<Approver> hosted = hosted(content, approvers, node -> true);
+    List<Approver> hosted = SoleHolders.hosted(content, approvers, node -> true);
     if (hosted.equals(approvers)) {
       return own;
     }
@@ -106,40 +85,6 @@ public record SmallestSets(
   }
 
   /**
-   * Returns the nodes that could approve under a registration. A node that serves a role's holder
-   * can act as the role, unless the holder approves at that device too and so counts only once.
-   */
-  private static Stream<String> trusted(
-      Configuration content, List<Approver> approvers, Approver one) {
-    Delegations all = content.policy().delegations();
-    Stream<String> throughHolders =
-        all.role(one.name()).stream()
-            .flatMap(role -> Roster.of(content).holders(role).stream())
-            .map(RingRecord.AgentEntry::name)
-            .filter(
-                holder ->
-                    approvers.stream()
-                        .noneMatch(
-                            own -> own.name().equals(holder) && own.device().equals(one.device())))
-            .flatMap(holder -> all.servedBy(holder).stream());
-    return Stream.concat(all.trustedBy(one.name()).stream(), throughHolders);
-  }
-
-  /** Assigns each held or served key to the first of its nodes that matches. */
-  private static List<Approver> hosted(
-      Configuration content, List<Approver> approvers, Predicate<String> node) {
-    return approvers.stream()
-        .map(
-            one ->
-                trusted(content, approvers, one)
-                    .filter(node)
-                    .findFirst()
-                    .map(at -> new Approver(one.name(), one.device(), at))
-                    .orElse(one))
-        .toList();
-  }
-
-  /**
    * Returns the sets for a key that is only planned.
    *
    * @param quorums the approvals that each of its devices needs
@@ -164,46 +109,20 @@ public record SmallestSets(
         people.holders(), nodes.holders(), mixed, people.exact() && nodes.exact() && any.exact());
   }
 
-  /**
-   * Returns a holder who could sign alone, without searching for larger sets. A node counts with
-   * its machines, every copy of a held key, and every key that it serves to a browser, with its
-   * roles.
-   */
-  public static Optional<String> soleHolder(Configuration content, KeyRecord key) {
-    Map<String, Integer> quorums = quorums(content, key);
-    List<Approver> approvers = approvers(content, key.name());
-    return Stream.concat(
-            Stream.of(approvers),
-            approvers.stream()
-                .flatMap(one -> trusted(content, approvers, one))
-                .distinct()
-                .map(node -> hosted(content, approvers, node::equals)))
-        .flatMap(view -> new CoverSearch(key.threshold(), quorums, view).sole().stream())
-        .findFirst();
-  }
-
   /** Returns true if a node could sign alone once it also has the cards of these approvers. */
   public static boolean couldSignAlone(
       Configuration content, KeyRecord key, String node, List<Approver> more) {
     List<Approver> own =
         Stream.concat(
-                hosted(content, approvers(content, key.name()), node::equals).stream(),
+                SoleHolders.hosted(
+                    content, SoleHolders.approvers(content, key.name()), node::equals)
+                    .stream(),
                 more.stream())
             .filter(one -> one.node().equals(node))
             .toList();
-    return new CoverSearch(key.threshold(), quorums(content, key), own).sole().isPresent();
-  }
-
-  private static Map<String, Integer> quorums(Configuration content, KeyRecord key) {
-    Map<String, Integer> quorums = new HashMap<>();
-    Roster.of(content).devices(key).forEach(d -> quorums.put(d, content.quorum(key, d)));
-    return quorums;
-  }
-
-  private static List<Approver> approvers(Configuration content, String key) {
-    return Roster.of(content).able(key).stream()
-        .map(agent -> new Approver(agent.name(), agent.device(), agent.node()))
-        .toList();
+    return new CoverSearch(key.threshold(), SoleHolders.quorums(content, key), own)
+        .sole()
+        .isPresent();
   }
 
   /** Returns true if one holder could sign alone. */

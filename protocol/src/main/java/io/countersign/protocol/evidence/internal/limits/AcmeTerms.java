@@ -5,10 +5,8 @@ import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.NameRule;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -25,9 +23,7 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 /** What the record lets an ACME key certify, and whose validation counts. */
 public record AcmeTerms(Ring ring, Ring.KeySet key, AccessPolicy.Limits limits) {
   /** How long an order, and so a validation, can be used. */
-  public static final Duration ORDER_LIFE = Duration.ofHours(2);
-
-  private static final Duration SHORTEST = ORDER_LIFE.plusHours(1);
+  public static final Duration ORDER_LIFE = AcmeLimits.ORDER_LIFE;
 
   /** Returns the terms in the present record, unless the key is no ACME key. */
   public static Optional<AcmeTerms> of(Ring current, String key) {
@@ -40,50 +36,6 @@ public record AcmeTerms(Ring ring, Ring.KeySet key, AccessPolicy.Limits limits) 
 
   public static List<AcmeTerms> all(Ring ring) {
     return ring.keys().stream().flatMap(key -> of(ring, key.name()).stream()).toList();
-  }
-
-  /** Checks the url: rule of any key, and that the limits of an ACME key leave nothing open. */
-  static void requireForm(AccessPolicy.Limits limits, List<String> purposes) {
-    long urls = limits.permitted().stream().filter(rule -> rule.startsWith(CaUrls.RULE)).count();
-    require(
-        limits.excluded().stream().noneMatch(rule -> rule.startsWith(CaUrls.RULE))
-            && (urls == 0 || (urls == 1 && limits.permitted().size() > 1)),
-        "a url: rule is permitted once, together with the permitted names");
-    if (Bound.ACME.in(limits).isEmpty()) {
-      return;
-    }
-    require(
-        urls == 1
-            && limits.permitted().stream()
-                .allMatch(
-                    rule ->
-                        rule.startsWith(CaUrls.RULE)
-                            || rule.startsWith(NameRule.DNS + ":")
-                            || rule.startsWith(NameRule.IP + ":")),
-        "an ACME key permits dns: and ip: rules and one url: rule, and no others");
-    require(
-        purposes.containsAll(List.of("x509", "crl"))
-            && List.of("x509", "crl", "ocsp", "csr").containsAll(purposes),
-        "an ACME key has the purposes x509 and crl, and at most ocsp and csr besides");
-    for (Bound bound :
-        List.of(
-            Bound.MAX_LIFETIME,
-            Bound.MAX_CRL_VALIDITY,
-            Bound.MAX_OCSP_VALIDITY,
-            Bound.MAX_BACKDATING)) {
-      boolean optional =
-          bound == Bound.MAX_BACKDATING
-              || (bound == Bound.MAX_OCSP_VALIDITY && !purposes.contains("ocsp"));
-      require(
-          bound.in(limits).map(seconds -> seconds >= SHORTEST.toSeconds()).orElse(optional),
-          "an ACME key needs a " + bound.label() + " of at least " + Durations.text(SHORTEST));
-    }
-  }
-
-  private static void require(boolean holds, String detail) {
-    if (!holds) {
-      throw new IllegalArgumentException(detail);
-    }
   }
 
   public Duration lifetime() {

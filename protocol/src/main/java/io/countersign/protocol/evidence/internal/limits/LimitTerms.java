@@ -50,7 +50,7 @@ public final class LimitTerms {
     String key = limits.name();
     try {
       requireForm(limits);
-      AcmeTerms.requireForm(limits, purposes);
+      AcmeLimits.requireForm(limits, purposes);
     } catch (IllegalArgumentException e) {
       return Optional.of("the limits of key " + key + ": " + e.getMessage());
     }

@@ -2,11 +2,13 @@ package io.countersign.protocol.evidence.internal.oidc;
 
 import static io.countersign.protocol.evidence.internal.oidc.TokenClaims.require;
 
+import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.evidence.OidcIdentity;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 
 /** An OpenID Connect ID token, signed with RS256. Secrets: the signature. */
 public final class IdToken {
@@ -67,5 +69,25 @@ public final class IdToken {
   boolean isSignedBy(BigInteger modulus) {
     return signature.compareTo(modulus) < 0
         && signature.modPow(IssuerKeys.EXPONENT, modulus).equals(claims.encoded(modulus));
+  }
+
+  /**
+   * @param moduli issuers' keys in hex, from any source
+   * @throws EvidenceException {@code oidc:key} if none of them signed the token
+   */
+  public static JobCredential credential(
+      IdToken token, List<String> moduli, IdentityPublicKey key) {
+    BigInteger modulus =
+        moduli.stream()
+            .filter(IssuerKeys::isModulus)
+            .map(hex -> new BigInteger(hex, 16))
+            .filter(token::isSignedBy)
+            .findFirst()
+            .orElseThrow(token.claims()::unpinned);
+    return new JobCredential(
+        key,
+        token.claims(),
+        SignatureProof.create(
+            modulus, token.signature, JobCredential.statement(key, token.claims())));
   }
 }

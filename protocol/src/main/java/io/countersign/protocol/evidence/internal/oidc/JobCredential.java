@@ -31,7 +31,7 @@ public final class JobCredential {
   private final TokenClaims claims;
   private final byte[] proof;
 
-  private JobCredential(IdentityPublicKey key, TokenClaims claims, byte[] proof) {
+  JobCredential(IdentityPublicKey key, TokenClaims claims, byte[] proof) {
     this.key = key;
     this.claims = claims;
     this.proof = proof;
@@ -62,24 +62,6 @@ public final class JobCredential {
 
   public static boolean bindsKey(OidcIdentity identity, Octets genesis) {
     return identity.claims().entrySet().contains(keyBinding(genesis));
-  }
-
-  /**
-   * @param moduli issuers' keys in hex, from any source
-   * @throws EvidenceException {@code oidc:key} if none of them signed the token
-   */
-  public static JobCredential create(IdToken token, List<String> moduli, IdentityPublicKey key) {
-    BigInteger modulus =
-        moduli.stream()
-            .filter(IssuerKeys::isModulus)
-            .map(hex -> new BigInteger(hex, 16))
-            .filter(token::isSignedBy)
-            .findFirst()
-            .orElseThrow(token.claims()::unpinned);
-    return new JobCredential(
-        key,
-        token.claims(),
-        SignatureProof.create(modulus, token.signature, statement(key, token.claims())));
   }
 
   /** Returns the credential whose key signed a JWS. Call {@link #verify} next. */
@@ -138,7 +120,7 @@ public final class JobCredential {
         .array();
   }
 
-  private static Octets statement(IdentityPublicKey key, TokenClaims claims) {
+  static Octets statement(IdentityPublicKey key, TokenClaims claims) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(key.spki());
     for (Octets part : List.of(claims.header, claims.payload)) {

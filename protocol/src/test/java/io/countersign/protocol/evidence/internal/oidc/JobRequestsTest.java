@@ -208,7 +208,7 @@ class JobRequestsTest {
     demandKeyBinding();
 
     JobCredential credential =
-        JobCredential.create(
+        IdToken.credential(
             IdToken.parse(ISSUER.token(ring, now, named)),
             List.copyOf(ISSUER.identity().keys().values()),
             key.publicKey());

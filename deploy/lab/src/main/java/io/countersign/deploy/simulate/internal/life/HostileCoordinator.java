@@ -15,7 +15,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.internal.ed25519.NonceCommitment;
@@ -252,7 +252,7 @@ final class HostileCoordinator implements Network.Interceptor {
     Map<String, List<String>> signed = new LinkedHashMap<>();
     for (Octets commit : commits) {
       SignedRequest request =
-          AutomaticRecord.request(
+          AutomaticDrafts.request(
               ring,
               commit.toByteArray(),
               NAME,
@@ -280,11 +280,11 @@ final class HostileCoordinator implements Network.Interceptor {
         + Base64.getUrlEncoder().withoutPadding().encodeToString(signature.toByteArray());
   }
 
-  private Optional<Octets> draft(Ring ring, AutomaticRecord.Commit commit) {
+  private Optional<Octets> draft(Ring ring, AutomaticDrafts.Commit commit) {
     try {
       return Optional.of(
           Octets.of(
-              AutomaticRecord.draft(
+              AutomaticDrafts.draft(
                       ring,
                       List.of(commit),
                       List.of(),
@@ -299,7 +299,7 @@ final class HostileCoordinator implements Network.Interceptor {
   }
 
   /** Leads one run with as few targets as the order allows. */
-  private Optional<AutomaticRecord.Commit> reshare(Ring ring, ReshareOrder order, int epoch) {
+  private Optional<AutomaticDrafts.Commit> reshare(Ring ring, ReshareOrder order, int epoch) {
     List<String> devices =
         new ArrayList<>(order.devices().stream().map(KeyRecord.Device::name).toList());
     Collections.shuffle(devices, random);
@@ -342,7 +342,7 @@ final class HostileCoordinator implements Network.Interceptor {
         .say(
             NAME,
             "has epoch " + epoch + " acknowledged by " + new TreeSet<>(acknowledgements.keySet()));
-    return Optional.of(new AutomaticRecord.Commit(order, run.sharing(dealings), acknowledgements));
+    return Optional.of(new AutomaticDrafts.Commit(order, run.sharing(dealings), acknowledgements));
   }
 
   private @Nullable ReshareMessage ask(String device, ReshareMessage message) {
