@@ -2,6 +2,7 @@ package io.countersign.deploy.cli;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.site.SiteHome;
+import io.countersign.admin.internal.site.UnitReport;
 import io.countersign.admin.internal.site.Units;
 import io.countersign.admin.internal.site.UnprivilegedRun;
 import io.countersign.admin.internal.site.UnprivilegedRun.Use;
@@ -110,6 +111,9 @@ final class RootLine {
     Map<String, Object> before = SiteHome.installed(place.home());
     int exit;
     try (UnprivilegedRun run = new UnprivilegedRun(place)) {
+      if (name.equals("doctor")) {
+        run.export(UnitReport.VARIABLE, UnitReport.ofHost(place.home()).text());
+      }
       exit = run.run(arguments(run));
     }
     List<String> ready = new ArrayList<>();

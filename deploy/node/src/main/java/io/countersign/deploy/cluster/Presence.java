@@ -16,6 +16,7 @@ import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
 import akka.pattern.Patterns;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.protocol.evidence.Ring;
 import java.time.Duration;
 import java.util.HashSet;
@@ -71,6 +72,7 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   private final Set<Address> confirmers = new HashSet<>();
 
   private boolean joined;
+  private String reported = "";
 
   /** The monitor's message protocol. */
   public sealed interface Message permits Tick, Alive, Member, Silent {}
@@ -167,6 +169,11 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
               getContext(),
               Props.create(MembershipResponder.class, MembershipResponder::new),
               MEMBER);
+    }
+    String status = seen.isMajority() ? Readiness.INSIDE : Readiness.OUTSIDE;
+    if (!status.equals(reported)) {
+      reported = status;
+      Readiness.status(status);
     }
     RejoinPolicy.View view = view(seen);
     if (view == RejoinPolicy.View.OUTSIDE && answered && !companions.isEmpty()) {

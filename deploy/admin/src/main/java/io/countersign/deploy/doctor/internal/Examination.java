@@ -7,6 +7,7 @@ import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,14 +15,16 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What {@code doctor} finds.
  *
  * @param machine the checks of this machine's files and processes
  * @param findings the ring's assessment, and what this machine knows of its standbys and services
+ * @param hosted those of the findings that are about the units of a site's host
  */
-public record Examination(Diagnosis machine, List<Finding> findings) {
+public record Examination(Diagnosis machine, List<Finding> findings, List<Finding> hosted) {
   /** Runs all checks. A failed check does not prevent the others. */
   public static Examination of(RingFolder ring, Clock clock) throws InterruptedException {
     String name = "ring " + ring.path().getFileName();
@@ -34,21 +37,80 @@ public record Examination(Diagnosis machine, List<Finding> findings) {
               staged
                   + " holds the decrypted files of an unfinished restore: repeat countersign backup restore, or delete it"));
     }
+    boolean site =
+        SystemPlace.forHome(HostFindings.home(ring)).isPresent()
+            && !Files.exists(ring.run().resolve("supervisor.lock"));
+    List<Finding> hosted = site ? hosted(ring, clock) : List.of();
     if (!Files.isDirectory(ring.path())) {
+      if (site && !Files.isDirectory(ring.ceremony())) {
+        return new Examination(
+            Diagnoses.group("this host", parts), joined(hosted, LocalFindings.of(ring)), hosted);
+      }
       parts.add(missing(ring));
-      return new Examination(Diagnoses.group(name, parts), LocalFindings.of(ring));
+      return new Examination(Diagnoses.group(name, parts), LocalFindings.of(ring), List.of());
     }
     RequesterCheck requester = RequesterCheck.of(ring, clock);
     List<Finding> findings = requester.assessment().with(LocalFindings.of(ring)).findings();
     parts.add(MachineCheck.of(ring.path()));
     for (String node : ring.nodeNames()) {
-      parts.add(withoutSymptoms(NodeCheck.of(ring.node(node), clock), findings));
+      Diagnosis files = withoutSymptoms(NodeCheck.of(ring.node(node), clock), findings);
+      parts.add(withHost(files, hosted));
     }
-    parts.add(supervisor(ring));
+    if (!site) {
+      parts.add(supervisor(ring));
+    }
     if (!requester.parts().isEmpty()) {
       parts.add(Diagnoses.group("service", requester.parts()));
     }
-    return new Examination(Diagnoses.group(name, parts), findings);
+    return new Examination(Diagnoses.group(name, parts), joined(hosted, findings), hosted);
+  }
+
+  private static List<Finding> hosted(RingFolder ring, Clock clock) throws InterruptedException {
+    try {
+      return new HostFindings(ring, Host.current(HostFindings.home(ring)), clock).find();
+    } catch (IOException e) {
+      return List.of(
+          Finding.of(
+              "unit-unknown",
+              "units",
+              Finding.State.UNKNOWN,
+              "cannot be checked: " + Causes.of(e)));
+    }
+  }
+
+  /** The host knows the cause of what the ring only sees as silence. */
+  private static List<Finding> joined(List<Finding> hosted, List<Finding> others) {
+    List<String> explained =
+        hosted.stream().filter(one -> one.state().isFault()).map(Finding::subject).toList();
+    return Stream.concat(
+            hosted.stream(),
+            others.stream()
+                .filter(
+                    one -> one.state() == Finding.State.LOST || !explained.contains(one.subject())))
+        .toList();
+  }
+
+  /** Keeps a node whose files are sound from being called good while it does not work. */
+  private static Diagnosis withHost(Diagnosis node, List<Finding> hosted) {
+    return hosted.stream()
+        .filter(
+            one ->
+                one.subject().endsWith(" " + node.subject()) && one.state() != Finding.State.ADVICE)
+        .findFirst()
+        .map(
+            one ->
+                new Diagnosis(
+                    node.subject(),
+                    hostVerdict(one) == Verdict.WRONG || node.verdict() == Verdict.WRONG
+                        ? Verdict.WRONG
+                        : Verdict.AWAY,
+                    "see its finding",
+                    node.parts()))
+        .orElse(node);
+  }
+
+  private static Verdict hostVerdict(Finding finding) {
+    return finding.cause().equals(HostedNode.OUTSIDE) ? Verdict.AWAY : Verdict.WRONG;
   }
 
   /** Returns everything as one tree. */
@@ -60,6 +122,9 @@ public record Examination(Diagnosis machine, List<Finding> findings) {
 
   /** A fault is this machine's if it is in the files of one of its devices, or in its service. */
   public Verdict verdict(Finding finding) {
+    if (hosted.contains(finding) && finding.state() != Finding.State.ADVICE) {
+      return hostVerdict(finding);
+    }
     if (!finding.state().isFault()) {
       return Verdict.NOTE;
     }

@@ -9,19 +9,31 @@ import org.slf4j.LoggerFactory;
  * boots.
  */
 public final class Readiness {
+  public static final String INSIDE = "in the cluster";
+  public static final String OUTSIDE = "outside the cluster";
+
   private Readiness() {}
 
   /** Tells systemd, if it waits for that. Does not block. */
   public static void report() {
+    tell("--ready");
+  }
+
+  /** Sets the unit's status line, which {@code doctor} reads. */
+  public static void status(String text) {
+    tell("--status=" + text);
+  }
+
+  private static void tell(String option) {
     if (System.getenv("NOTIFY_SOCKET") == null) {
       return;
     }
     // Java has no Unix datagram sockets, and a node must also start where JNA cannot load.
     try {
-      new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
+      new ProcessBuilder("systemd-notify", option).inheritIO().start();
     } catch (IOException e) {
       LoggerFactory.getLogger(Readiness.class)
-          .warn("cannot tell systemd that this process is ready: {}", e.getMessage());
+          .warn("cannot tell systemd the state of this process: {}", e.getMessage());
     }
   }
 }

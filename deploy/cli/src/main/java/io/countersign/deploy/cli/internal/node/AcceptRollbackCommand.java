@@ -9,6 +9,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.NodeProcess;
+import io.countersign.deploy.local.internal.SystemPlace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -74,7 +75,11 @@ final class AcceptRollbackCommand implements Callable<Integer> {
     if (accepted && conf == null) {
       new NodeProcess(options.node(name)).release();
     }
-    String next = conf == null ? "it starts with the ring" : "start the node again";
+    String starts =
+        SystemPlace.forHome(options.home()).isPresent()
+            ? "its unit can start"
+            : "it starts with the ring";
+    String next = conf == null ? starts : "start the node again";
     String result =
         accepted ? "the rollback is accepted; " + next : "its log has no rollback to accept";
     if (options.json()) {

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.ring;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -8,6 +9,7 @@ import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.doctor.internal.Examination;
 import io.countersign.protocol.evidence.Json;
+import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Option;
       "Diagnose a ring and suggest fixes.",
       "The command checks the nodes on this machine, running or not, and the ring's"
           + " answers. It changes nothing.",
+      "On a site's host, 'sudo countersign doctor' also judges the systemd units.",
       "Exit codes: 0 no problems; 1 a problem on this machine; 2 problems only on other"
           + " machines."
     },
@@ -34,7 +37,8 @@ public final class DoctorCommand implements Callable<Integer> {
   private boolean all;
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
+    RingHome.requireOwn(options.home()); // The checks load libraries that a node.conf names.
     options.defaultToOnlyRing();
     Examination found = Examination.of(options.folder(), Clock.systemUTC());
     Diagnosis whole = found.diagnosis();

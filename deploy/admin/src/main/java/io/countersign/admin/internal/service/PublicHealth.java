@@ -1,0 +1,72 @@
+package io.countersign.admin.internal.service;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.site.UnitReport;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.local.internal.SystemPlace;
+import io.countersign.deploy.tls.AnchoredTls;
+import io.countersign.deploy.web.internal.PemIdentity;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.text.Causes;
+import io.countersign.service.internal.assessment.ServiceAssessment;
+import io.countersign.service.internal.node.Status;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+
+/** Asks a crypto service of this machine what it tells anybody, which needs no requester. */
+public final class PublicHealth {
+  private PublicHealth() {}
+
+  /** Returns nothing if the service is ready. */
+  public static Optional<Finding> of(Ring.Party node, NodeConfig.ServicePart local)
+      throws InterruptedException {
+    String name = node.name();
+    String subject = ServiceAssessment.subject(name);
+    Path certificate = ServiceNodes.certificate(local);
+    Status status;
+    try {
+      URI url = local.url().orElse(URI.create("https://" + node.address()));
+      status =
+          new OperatorClient(
+                  url, Optional.empty(), AnchoredTls.client(PemIdentity.certificates(certificate)))
+              .health();
+    } catch (AdminException | IOException | GeneralSecurityException e) {
+      return Optional.of(
+          Finding.of(
+              "service-down",
+              subject,
+              State.NEEDS_STEP,
+              "runs, but does not answer: " + Causes.of(e),
+              Step.system("systemctl", "restart", UnitReport.NODE + name)));
+    }
+    if (status.ready()) {
+      return Optional.empty();
+    }
+    String text = "is %s (%s)".formatted(status.state(), status.reason());
+    boolean sealed = status.state().contains("seal") && !status.state().equals("unsealed");
+    Step act =
+        Step.run("service", sealed ? "unseal" : "status", "--node", name, "--trust", name + ".pem")
+            .at("administrator");
+    return Optional.of(
+        Finding.of(
+            sealed ? "service-sealed" : "service-not-ready",
+            subject,
+            State.NEEDS_STEP,
+            text,
+            Step.system(
+                "sh",
+                "-c",
+                "runuser -u %s cat '%s' >%s.pem"
+                    .formatted(
+                        SystemPlace.PACKAGED.user(),
+                        certificate.toString().replace("'", "'\\''"),
+                        name)),
+            sealed ? act.approvedBy("the approvers of its unwrap key") : act));
+  }
+}

@@ -1,0 +1,155 @@
+package io.countersign.deploy.doctor.internal;
+
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.site.UnitReport;
+import io.countersign.admin.internal.site.Units;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.Rebuilding;
+import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Judges what runs on a site's host: each node that has files or a unit there, each that the record
+ * places beside those, and the servers.
+ */
+final class HostFindings {
+  private final RingFolder folder;
+  private final Host host;
+  private final Clock clock;
+  private final Map<String, Ring> records = new TreeMap<>();
+
+  HostFindings(RingFolder folder, Host host, Clock clock) {
+    this.folder = folder;
+    this.host = host;
+    this.clock = clock;
+  }
+
+  static Path home(RingFolder folder) {
+    return folder.path().resolve("../..").normalize();
+  }
+
+  List<Finding> find() throws InterruptedException {
+    for (String node : folder.nodeNames()) {
+      try {
+        records.put(node, RingHome.ringOf(NodeConfigReader.read(folder.node(node).config())));
+      } catch (ConfigException | EvidenceException | IOException e) {
+        // NodeCheck reports it.
+      }
+    }
+    Optional<Ring> newest = records.values().stream().max(Comparator.comparingLong(Ring::sequence));
+    List<Finding> found = new ArrayList<>();
+    if (host.report().text().isEmpty()) {
+      found.add(
+          Finding.of(
+              "unit-unknown",
+              "units",
+              Units.areAvailable() ? State.UNKNOWN : State.ADVICE,
+              "systemd does not answer, so restarts and the cluster are not checked"));
+    }
+    Set<String> nodes = nodes(newest);
+    for (String node : nodes) {
+      judge(node, newest.filter(ring -> ring.party(node).isPresent())).ifPresent(found::add);
+    }
+    if (found.stream()
+        .anyMatch(
+            one ->
+                one.subject().startsWith("coordinator ")
+                    && one.state().isFault()
+                    && !one.cause().equals(HostedNode.OUTSIDE))) {
+      found.removeIf(one -> one.cause().equals(HostedNode.OUTSIDE));
+    }
+    List<UnitFindings> servers = servers();
+    servers.forEach(
+        server -> server.down(host.uptime()).or(server::disabled).ifPresent(found::add));
+    if (nodes.isEmpty() && servers.isEmpty() && !folder.hasRequester()) {
+      found.add(
+          Finding.of(
+              "node-files-lost",
+              "this host",
+              State.NEEDS_STEP,
+              "has no node of this ring; the ring knows whether it should",
+              Step.run("status").at("administrator")));
+    }
+    return found;
+  }
+
+  private List<UnitFindings> servers() {
+    List<UnitFindings> servers = new ArrayList<>();
+    host.report()
+        .units()
+        .forEach(
+            (name, unit) -> {
+              String server = name.replace(UnitReport.SERVER, "");
+              if (name.startsWith(UnitReport.SERVER)
+                  && (unit.isWanted() || host.configures(server))) {
+                servers.add(new UnitFindings("server " + server, unit));
+              }
+            });
+    return servers;
+  }
+
+  private Set<String> nodes(Optional<Ring> newest) {
+    Set<String> nodes = new TreeSet<>(folder.nodeNames());
+    host.report()
+        .units()
+        .forEach(
+            (name, unit) -> {
+              String node = name.replace(UnitReport.NODE, "");
+              // One that has files elsewhere belongs to another ring.
+              if (name.startsWith(UnitReport.NODE)
+                  && unit.isWanted()
+                  && !Files.exists(home(folder).resolve(node))) {
+                nodes.add(node);
+              }
+            });
+    newest.ifPresent(
+        ring -> {
+          List<Ring.Party> here =
+              ring.parties().stream()
+                  .filter(one -> !one.revoked() && nodes.contains(one.name()))
+                  .toList();
+          ring.parties().stream()
+              .filter(
+                  other ->
+                      !other.revoked()
+                          && here.stream()
+                              .anyMatch(one -> Rebuilding.areNeighbours(ring, one, other)))
+              .forEach(other -> nodes.add(other.name()));
+        });
+    return nodes;
+  }
+
+  private Optional<Finding> judge(String node, Optional<Ring> ring) throws InterruptedException {
+    if (ring.isPresent()) {
+      return new HostedNode(folder, node, ring.get(), host, clock)
+          .judge(Optional.ofNullable(records.get(node)));
+    }
+    UnitFindings unit = new UnitFindings("node " + node, host.report().of(node));
+    return Files.exists(folder.node(node).config())
+        ? unit.down(host.uptime()).or(unit::disabled)
+        : Optional.of(
+            unit.fault(
+                "node-files-lost",
+                "its directory is gone, and no record on this host lists it",
+                List.of(
+                    Step.system("systemctl", "disable", "--now", unit.unit().name()),
+                    Step.run("status").at("administrator"))));
+  }
+}

@@ -1,0 +1,258 @@
+package io.countersign.deploy.doctor.internal;
+
+import io.countersign.admin.internal.service.PublicHealth;
+import io.countersign.admin.internal.site.UnitReport.Unit;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.local.NodeProcess;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.membership.internal.Moves;
+import io.countersign.deploy.node.NodeExit;
+import io.countersign.deploy.systemd.internal.Readiness;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.log.LogArchive;
+import io.countersign.protocol.log.LogHead;
+import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.log.LogVerification;
+import io.countersign.protocol.log.NodeIdentity;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.log.Rollback;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the first reason why a node of a site's host does not work.
+ *
+ * <p>Secrets: the node's identity, agreement and TLS keys, while they are compared with the record.
+ */
+final class HostedNode {
+  static final String OUTSIDE = "node-outside-cluster";
+
+  private final RingFolder folder;
+  private final RingFolder.NodeFolder files;
+  private final Ring ring;
+  private final Ring.Party party;
+  private final Host host;
+  private final Clock clock;
+  private final Unit unit;
+  private final UnitFindings findings;
+  private final HostCures cures;
+
+  /**
+   * @param ring the newest records on this host
+   */
+  HostedNode(RingFolder folder, String name, Ring ring, Host host, Clock clock) {
+    this.folder = folder;
+    this.ring = ring;
+    this.host = host;
+    this.clock = clock;
+    files = folder.node(name);
+    party = ring.party(name).orElseThrow();
+    unit = host.report().of(name);
+    String kind =
+        switch (party.role()) {
+          case HEARTBEAT -> "heartbeat source";
+          case AGENTS -> "approvers' node";
+          case SERVICE -> "crypto service";
+          default -> party.role().label();
+        };
+    findings = new UnitFindings(kind + " " + name, unit);
+    cures = new HostCures(ring, files);
+  }
+
+  /**
+   * @param own the node's own records, if they can be read
+   */
+  Optional<Finding> judge(Optional<Ring> own) throws InterruptedException {
+    if (party.revoked()) {
+      return unit.isWanted()
+          ? fault(
+              "node-revoked",
+              "is revoked, but its unit is still in use",
+              List.of(Step.system("systemctl", "disable", "--now", unit.name())))
+          : Optional.empty();
+    }
+    if (!Files.exists(files.config())) {
+      return fault(
+          "node-files-lost",
+          Files.exists(files.path()) ? "its directory has no node.conf" : "its directory is gone",
+          cures.replaceFiles());
+    }
+    try {
+      return own.isEmpty() ? down() : judge(NodeConfigReader.read(files.config()), own.get());
+    } catch (IOException | ConfigException e) {
+      return down().or(() -> Optional.of(findings.unknown("cannot be checked: " + Causes.of(e))));
+    }
+  }
+
+  private Optional<Finding> judge(NodeConfig config, Ring own)
+      throws IOException, InterruptedException {
+    boolean behind = own.sequence() < ring.sequence();
+    if (behind && hasFormerKeys(config, own)) {
+      return fault(
+          "node-outdated",
+          "is an old copy, with keys that the ring no longer accepts",
+          cures.replaceFiles());
+    }
+    if (!unit.isActive() && isRolledBack(config)) {
+      return fault(
+          "node-rolled-back",
+          "has halted, because its directory is an older copy. Put back the newest, or accept the loss",
+          cures.acceptRollback());
+    }
+    if (!unit.isActive() && !unit.isStarting() && new NodeProcess(files).find().isPresent()) {
+      return Optional.of(
+          Finding.of(
+              "unit-unknown",
+              findings.subject(),
+              State.ADVICE,
+              "runs outside " + unit.name() + ", so only its files are checked"));
+    }
+    Optional<Finding> found = down();
+    if (found.isEmpty()) {
+      found = address(Moves.applied(config, own));
+    }
+    String lag = "has record %d, while this host has %d".formatted(own.sequence(), ring.sequence());
+    if (found.isEmpty() && ring.isInCluster(party)) {
+      found =
+          cluster(
+              behind
+                  ? "it " + lag
+                  : "the coordinators are down or out of reach, or its records are old");
+    }
+    // A requester learns more, in LocalFindings.
+    if (found.isEmpty()
+        && !folder.hasRequester()
+        && config.part() instanceof NodeConfig.ServicePart service) {
+      found = PublicHealth.of(party, service);
+    }
+    return found
+        .or(findings::disabled)
+        .or(
+            () ->
+                Optional.of(
+                        new Finding(
+                            "node-behind", findings.subject(), State.ADVICE, lag, cures.catchUp()))
+                    .filter(one -> behind));
+  }
+
+  private Optional<Finding> fault(String cause, String text, List<Step> cure) {
+    return Optional.of(findings.fault(cause, text, cure));
+  }
+
+  private Optional<Finding> down() {
+    return findings
+        .down(host.uptime())
+        .map(
+            found -> {
+              List<Step> cure = new ArrayList<>(found.cure());
+              Path home = HostFindings.home(folder);
+              Path link = home.resolve(party.name());
+              if (!Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
+                cure.add(
+                    0,
+                    Step.system(
+                        "ln", "-sT", home.relativize(files.path()).toString(), link.toString()));
+              }
+              if (unit.exit() == NodeExit.INTEGRITY.code()
+                  || unit.exit() == NodeExit.ERASED.code()) {
+                cures
+                    .replaceFiles()
+                    .forEach(
+                        step ->
+                            cure.add(
+                                step.condition().isEmpty()
+                                    ? step.onlyIf("its files are beyond repair")
+                                    : step));
+              }
+              return new Finding(found.cause(), found.subject(), found.state(), found.text(), cure);
+            });
+  }
+
+  private boolean hasFormerKeys(NodeConfig config, Ring own) {
+    if (own.party(party.name()).filter(then -> !then.serial().equals(party.serial())).isPresent()) {
+      return true;
+    }
+    try (NodeKeys keys = NodeKeys.open(config, clock)) {
+      return keys.tls().inForce(own).isPresent() && keys.tls().inForce(ring).isEmpty();
+    }
+  }
+
+  /** Reads the log without its lock, which a starting node needs. */
+  private boolean isRolledBack(NodeConfig config) throws IOException {
+    var visitor =
+        new LogVerification.Visitor() {
+          private boolean halted;
+
+          @Override
+          public void record(LogRecord record) {
+            halted =
+                record.kind().equals(Rollback.FOUND)
+                    || (halted && !record.kind().equals(Rollback.ACCEPTED));
+          }
+
+          @Override
+          public void seal(LogHead head) {}
+        };
+    return NodeLog.exists(config.log())
+        && LogArchive.verify(
+                config.log(),
+                new NodeIdentity(party.name(), party.serial()),
+                party::verify,
+                visitor)
+            instanceof LogVerification.Sound
+        && visitor.halted;
+  }
+
+  private Optional<Finding> address(NodeConfig config) throws IOException {
+    int port = config.bind().listen().port();
+    boolean udp = party.role() == Role.HEARTBEAT || party.role() == Role.SATELLITE;
+    List<InetAddress> bound = host.listeners(udp ? "udp" : "tcp", port);
+    if (bound.isEmpty()) {
+      return fault(
+          "node-not-listening",
+          "runs, but does not listen at port " + port,
+          List.of(findings.restart()));
+    }
+    // A service may stand behind a proxy, and is asked at its public address instead.
+    boolean meant =
+        party.role() == Role.SERVICE
+            || party.address().matches("(127\\.[0-9.]+|(.*\\.)?localhost|\\[::1]):\\d+");
+    return meant || !bound.stream().allMatch(InetAddress::isLoopbackAddress)
+        ? Optional.empty()
+        : fault(
+            "node-on-loopback",
+            "listens only at %s, so no other host reaches it at %s"
+                .formatted(bound.get(0).getHostAddress(), party.address()),
+            List.of(
+                Step.byHand("set bind.host to \"0.0.0.0\" in " + files.config()),
+                findings.restart()));
+  }
+
+  private Optional<Finding> cluster(String why) {
+    return switch (unit.get("StatusText")) {
+      case Readiness.INSIDE -> Optional.empty();
+      case Readiness.OUTSIDE ->
+          fault(OUTSIDE, "runs, but is outside the cluster: " + why, cures.catchUp());
+      default ->
+          Optional.of(
+              findings.unknown(
+                  "has not said whether it is in the cluster: it has just started, or runs an earlier release",
+                  Step.run("status").at("administrator")));
+    };
+  }
+}

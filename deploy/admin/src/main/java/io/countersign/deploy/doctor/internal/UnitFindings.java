@@ -1,0 +1,79 @@
+package io.countersign.deploy.doctor.internal;
+
+import io.countersign.admin.internal.site.UnitReport.Unit;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.Step;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Judges one systemd unit, of a node or a server. */
+record UnitFindings(String subject, Unit unit) {
+  /** A process that systemd keeps restarting must last this long to count as running. */
+  private static final Duration STEADY = Duration.ofSeconds(30);
+
+  Step restart() {
+    return Step.system("systemctl", "restart", unit.name());
+  }
+
+  List<Step> start() {
+    Step enable = Step.system("systemctl", "enable", "--now", unit.name());
+    return unit.get("UnitFileState").startsWith("masked")
+        ? List.of(Step.system("systemctl", "unmask", unit.name()), enable)
+        : List.of(enable);
+  }
+
+  Finding fault(String cause, String text, List<Step> cure) {
+    return new Finding(cause, subject, State.NEEDS_STEP, text, cure);
+  }
+
+  Finding unknown(String text, Step... cure) {
+    return Finding.of("unit-unknown", subject, State.UNKNOWN, text, cure);
+  }
+
+  /** Returns nothing for a unit that runs steadily. */
+  Optional<Finding> down(Duration uptime) {
+    String cause =
+        unit.get("Cause").isEmpty()
+            ? "see 'sudo journalctl -u " + unit.name() + "'"
+            : unit.get("Cause");
+    long restarts = unit.number("NRestarts");
+    if (unit.isFailing()) {
+      String how = unit.get("ActiveState").equals("failed") ? "has failed" : "crashes in a loop";
+      String end =
+          unit.number("ExecMainStatus") == 0
+              ? ""
+              : (unit.exit() == 0 ? " on signal " : " with exit code ")
+                  + unit.get("ExecMainStatus");
+      return Optional.of(
+          fault(
+              "unit-failing",
+              "%s%s (%s)".formatted(how, end, cause),
+              List.of(Step.byHand("remove that cause").onlyIf("it persists"), restart())));
+    }
+    Step again = Step.run("doctor").asRoot();
+    if (unit.isStarting()) {
+      return Optional.of(unknown("is still starting", again));
+    }
+    if (!unit.isActive()) {
+      return Optional.of(
+          fault(
+              "unit-stopped",
+              unit.isEnabled() ? "is stopped" : "is stopped, and not enabled at boot",
+              start()));
+    }
+    Duration age = uptime.minusMillis(unit.number("ExecMainStartTimestampMonotonic") / 1000);
+    return restarts > 1 && age.compareTo(STEADY) < 0
+        ? Optional.of(
+            unknown(
+                "has only just started, after %d restarts (%s)".formatted(restarts, cause), again))
+        : Optional.empty();
+  }
+
+  Optional<Finding> disabled() {
+    return unit.isEnabled()
+        ? Optional.empty()
+        : Optional.of(fault("unit-disabled", "runs, but would not start at boot", start()));
+  }
+}
