@@ -9,6 +9,7 @@ import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.AnchoredTls;
 import io.countersign.deploy.tls.TlsIdentity;
+import io.countersign.deploy.web.internal.Endorsement;
 import io.countersign.deploy.web.internal.PemIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node its name, or empty for the ring's only one
  * @param url its address, or null for that in its settings or the record
- * @param trust its certificate or CA, or null for a local node's own, or else Java's CAs
+ * @param trust its certificate or CA, or null for a local node's own, or the one that the node
+ *     endorses, or else Java's CAs
  */
 public record ServiceLocator(String node, @Nullable URI url, @Nullable Path trust) {
   static ServiceLocator named(String node) {
@@ -48,7 +51,11 @@ public record ServiceLocator(String node, @Nullable URI url, @Nullable Path trus
               .orElseThrow(
                   () -> Names.mistake("the requester's TLS key is not the ring's: run 'doctor'"));
       if (url != null && node.isEmpty()) {
-        return client(url, Optional.empty(), Optional.ofNullable(trust), own);
+        return client(
+            url,
+            Optional.empty(),
+            trust == null ? List.of() : PemIdentity.certificates(trust),
+            own);
       }
       Ring.Party party = party(session.ring());
       URI address = URI.create("https://" + party.address());
@@ -61,7 +68,13 @@ public record ServiceLocator(String node, @Nullable URI url, @Nullable Path trus
         address = local.url().orElse(address);
         anchors = anchors.or(() -> Optional.of(certificate(local, party.name())));
       }
-      return client(url == null ? address : url, folder, anchors, own);
+      URI server = url == null ? address : url;
+      List<X509Certificate> trusted =
+          anchors.isPresent()
+              ? PemIdentity.certificates(anchors.get())
+              : Endorsement.certificateOf(server, party.identity(), Clock.systemUTC()).stream()
+                  .toList();
+      return client(server, folder, trusted, own);
     }
   }
 
@@ -88,10 +101,8 @@ public record ServiceLocator(String node, @Nullable URI url, @Nullable Path trus
   }
 
   private static OperatorClient client(
-      URI address, Optional<Path> folder, Optional<Path> trusted, TlsIdentity own)
+      URI address, Optional<Path> folder, List<X509Certificate> anchors, TlsIdentity own)
       throws IOException {
-    List<X509Certificate> anchors =
-        trusted.isPresent() ? PemIdentity.certificates(trusted.get()) : List.of();
     try {
       return new OperatorClient(address, folder, AnchoredTls.client(anchors, own));
     } catch (GeneralSecurityException e) {

@@ -119,9 +119,13 @@ public final class WebCertificate implements Supplier<SSLContext> {
   }
 
   /** Returns the end of the certificate in use. */
-  public synchronized Instant end() {
+  public Instant end() {
+    return leaf().getNotAfter().toInstant();
+  }
+
+  synchronized X509Certificate leaf() {
     SSLContext unused = get();
-    return ((X509Certificate) chain.get(0)).getNotAfter().toInstant();
+    return (X509Certificate) chain.get(0);
   }
 
   @Override

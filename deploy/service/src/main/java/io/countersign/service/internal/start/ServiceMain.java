@@ -6,6 +6,7 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.node.NodeExit;
 import io.countersign.deploy.node.NodeStopException;
 import io.countersign.deploy.node.internal.ServiceRole;
+import io.countersign.deploy.web.internal.Endorsement;
 import io.countersign.deploy.web.internal.WebCertificate;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.internal.text.Causes;
@@ -22,6 +23,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -70,9 +72,11 @@ public final class ServiceMain implements ServiceRole {
       Endpoint local = config.bind().listen();
       WebCertificate tls = load(url);
       inUse = Optional.of(tls);
-      List<WebRoute> operators =
+      List<WebRoute> operators = new ArrayList<>();
+      operators.add(Endorsement.route(tls, keys.identity(), clock));
+      operators.addAll(
           AdminRoutes.routes(
-              service, authenticator, audit, part.folder(), url, keys.agreement(), clock);
+              service, authenticator, audit, part.folder(), url, keys.agreement(), clock));
       try {
         var address = new InetSocketAddress(local.host(), local.port());
         ServiceApi api =
