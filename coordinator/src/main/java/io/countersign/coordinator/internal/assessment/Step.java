@@ -61,6 +61,12 @@ public record Step(
     return new Step(List.of(), "run '" + shell + "'", "", "", "", shell);
   }
 
+  /** Returns a step that renames one of the user's own files. */
+  public static Step rename(String from, String to) {
+    String shell = typed("mv", List.of(from, to));
+    return new Step(List.of(), "run '" + shell + "'", "", "", "", shell);
+  }
+
   public static Step byHand(String action) {
     return new Step(List.of(), action, "", "", "", "");
   }

@@ -60,12 +60,13 @@ public record RingHome(Path home, String ring, Listener listener) {
     return folder;
   }
 
-  /** Returns the home's only ring, if it has a requester here and runs on other machines. */
+  /** Returns the home's only ring, if it has or had a requester here and runs on other machines. */
   public static Optional<String> onlyRemote(Path home) {
     List<String> rings = rings(home);
     return rings.stream()
         .filter(name -> rings.size() == 1)
-        .filter(name -> RingFolder.of(home, name).hasRequester())
+        .filter(
+            name -> RingFolder.of(home, name).hasRequester() || RingFolder.of(home, name).exists())
         .filter(name -> RingFolder.of(home, name).nodeNames().isEmpty())
         .findFirst();
   }

@@ -8,6 +8,7 @@ import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.deploy.tls.CardTls;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
@@ -71,6 +72,14 @@ public final class RequesterFiles {
   /** Explains a requester's failure, if its own files are the cause. */
   public static Optional<Finding> finding(RingFolder folder) throws InterruptedException {
     if (!folder.hasRequester()) {
+      if (folder.path().startsWith(SystemPlace.PACKAGED.home())
+          || Files.exists(folder.ceremony())) {
+        return Optional.empty();
+      }
+      if (Files.notExists(folder.path())) {
+        return lost(
+            folder, "there is none in " + folder.path(), "this machine is to replace a lost one");
+      }
       boolean wasHere =
           Files.exists(directory(folder)) || (folder.exists() && folder.nodeNames().isEmpty());
       return wasHere
@@ -112,7 +121,7 @@ public final class RequesterFiles {
   }
 
   /** Returns the command that makes this machine the requester. */
-  public static Step cure(Optional<String> name) {
+  private static Step cure(Optional<String> name) {
     List<String> words = new ArrayList<>(List.of("node", "replace"));
     name.ifPresent(words::add);
     words.addAll(List.of("--local", "--card", "CARD", "--connection", "CONNECTION"));

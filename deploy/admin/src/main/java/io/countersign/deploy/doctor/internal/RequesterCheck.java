@@ -1,9 +1,11 @@
 package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.backup.ReceiptExchange;
+import io.countersign.admin.internal.session.RequesterFiles;
 import io.countersign.admin.internal.survey.RingFacts;
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.ClientConfig;
@@ -31,6 +33,20 @@ record RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   static RequesterCheck of(RingFolder folder, Clock clock) throws InterruptedException {
+    RequesterCheck found = ask(folder, clock);
+    boolean answered = !found.assessment().margins().isEmpty();
+    Optional<Finding> lost = answered ? Optional.empty() : RequesterFiles.finding(folder);
+    if (lost.isEmpty()) {
+      return found;
+    }
+    List<Diagnosis> own =
+        found.parts().stream().filter(part -> part.verdict() == Verdict.WRONG).toList();
+    return new RequesterCheck(
+        own.isEmpty() ? List.of(Diagnoses.wrong("requester", "it cannot ask the ring")) : own,
+        new Assessment(List.of(), List.of(lost.get())));
+  }
+
+  private static RequesterCheck ask(RingFolder folder, Clock clock) throws InterruptedException {
     List<Diagnosis> parts = new ArrayList<>();
     try {
       if (folder.hasRequester()) {

@@ -6,6 +6,7 @@ import io.countersign.admin.internal.history.RecordSummary;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.RingState;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class RecordCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ProposerOptions who = new ProposerOptions();
 
   @Option(
       names = "--state",
@@ -40,8 +42,8 @@ final class RecordCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (Session session = Session.uncached(options.existing(), Console::say)) {
-      new RecordDelivery(session, options.existing()).fetch();
+    try (Session session = who.openUncached(options)) {
+      new RecordDelivery(session, who.folder(options)).fetch();
       if (state.isPresent()) {
         Octets bytes = Octets.of(RingState.encode(session.ring()));
         OutputFile target =

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.ceremony;
 
 import io.countersign.admin.internal.ceremony.NewRingFile;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.deploy.ceremony.internal.PeopleRisks;
 import io.countersign.deploy.ceremony.internal.SiteRisks;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -118,6 +119,7 @@ public final class InitCommand implements Callable<Integer> {
         new NewRingFile(ring, sites, people, key, keyType, bits, coordinators, olderClients)
             .write(target, Clock.systemUTC());
     new SiteRisks(plan).lines().forEach(Console::say);
+    PeopleRisks.lines(plan).forEach(Console::say);
     if (people.size() == 2) {
       Console.say("warning: both people must approve, so one lost card ends the ring: add a third");
     }

@@ -5,6 +5,7 @@ import io.countersign.admin.internal.join.WelcomeFile;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class WelcomeCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ProposerOptions who = new ProposerOptions();
 
   @Option(
       names = {"-o", "--output"},
@@ -38,12 +40,12 @@ public final class WelcomeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     WelcomeFile file = JoinOptions.output(output, options.ring(), List.of(), options);
-    try (Session session = Session.uncached(options.existing(), Console::say)) {
+    try (Session session = who.openUncached(options)) {
       // The coordinator may be unreachable just because it lacks this file.
       RecordSync.refresh(session);
       Map<String, Object> result =
           file.write(
-              Welcome.of(session, options.existing()),
+              Welcome.of(session, who.folder(options)),
               session.ring(),
               "node install",
               Console::say);

@@ -26,14 +26,14 @@ public final class CardOptions {
   @Option(
       names = "--card",
       paramLabel = "FILE|pkcs11:URI",
-      defaultValue = "${env:COUNTERSIGN_CARD}",
+      defaultValue = "${env:COUNTERSIGN_CARD:-}",
       description = "Your card: a file, or a smart card or HSM (default: $COUNTERSIGN_CARD).")
   private String card = "";
 
   @Option(
       names = "--pin-file",
       paramLabel = "FILE",
-      defaultValue = "${env:COUNTERSIGN_PIN_FILE}",
+      defaultValue = "${env:COUNTERSIGN_PIN_FILE:-}",
       description = "File that holds the card's PIN (default: $COUNTERSIGN_PIN_FILE, or a prompt).")
   private Path pinFile = Path.of("");
 
@@ -62,6 +62,18 @@ public final class CardOptions {
     }
   }
 
+  /** Takes the environment's defaults without picocli. */
+  void takeEnvironment() {
+    card = System.getenv().getOrDefault("COUNTERSIGN_CARD", "");
+    pinFile = Path.of(System.getenv().getOrDefault("COUNTERSIGN_PIN_FILE", ""));
+  }
+
+  /** Returns the card as the user named it, and fails the command if none was. */
+  public String named() {
+    CardLocation unused = location();
+    return card;
+  }
+
   /** Returns true if the card is not merely that of the environment. */
   boolean isTyped() {
     return isGiven() && !card.equals(System.getenv("COUNTERSIGN_CARD"));
@@ -71,12 +83,8 @@ public final class CardOptions {
     return !isNone(card);
   }
 
-  /**
-   * Returns true for an unset option. Picocli injects null if the environment variable is unset
-   * too.
-   */
   private static boolean isNone(Object value) {
-    return value == null || value.toString().isEmpty();
+    return value.toString().isEmpty();
   }
 
   /** Returns the name given with {@code --approver}, or the empty string. */

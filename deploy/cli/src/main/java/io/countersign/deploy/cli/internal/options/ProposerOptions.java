@@ -5,6 +5,7 @@ import io.countersign.admin.internal.session.Proposer;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
@@ -25,9 +26,9 @@ public final class ProposerOptions {
           "The ring's connection file, to act with your card (default without a requester: $COUNTERSIGN_CONNECTION).")
   private String connection = "";
 
-  /** Returns true if the environment names a connection file. */
-  public static boolean isInEnvironment() {
-    return !inEnvironment().isEmpty();
+  /** Takes the environment's defaults without picocli. */
+  public void takeEnvironment() {
+    card.takeEnvironment();
   }
 
   private static String inEnvironment() {
@@ -44,7 +45,7 @@ public final class ProposerOptions {
    */
   public Optional<Proposer> proposer(RingOptions options) {
     if (connection.isEmpty() && !card.isTyped()) {
-      if (!isInEnvironment() || !card.isGiven()) {
+      if (inEnvironment().isEmpty() || !card.isGiven()) {
         return Optional.empty();
       }
       options.defaultToOnlyRing();
@@ -71,6 +72,13 @@ public final class ProposerOptions {
   /** Returns the ring's directory, which only a requester needs to have. */
   public RingFolder folder(RingOptions options) {
     return proposer(options).map(Proposer::folder).orElseGet(options::existing);
+  }
+
+  /** Like {@link #open}, for work that checks the records or passes them on. */
+  public Session openUncached(RingOptions options) throws IOException, InterruptedException {
+    return proposer(options).isPresent()
+        ? open(options, Console::say)
+        : Session.uncached(options.existing(), Console::say);
   }
 
   public Session open(RingOptions options, Listener listener)

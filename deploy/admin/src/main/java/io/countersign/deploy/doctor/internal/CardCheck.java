@@ -1,0 +1,169 @@
+package io.countersign.deploy.doctor.internal;
+
+import io.countersign.admin.internal.card.CardReport;
+import io.countersign.admin.internal.card.Cards;
+import io.countersign.admin.internal.session.Proposer;
+import io.countersign.agent.ApproverCard;
+import io.countersign.agent.CardException;
+import io.countersign.agent.internal.CardLocation;
+import io.countersign.agent.internal.PublicCard;
+import io.countersign.agent.internal.held.HeldAnswer;
+import io.countersign.client.ClientException;
+import io.countersign.client.internal.CheckCodes;
+import io.countersign.coordinator.internal.assessment.ExpiryFindings;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.deploy.client.internal.CardConnection;
+import io.countersign.deploy.client.internal.HeldState;
+import io.countersign.deploy.doctor.Diagnosis;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.text.Causes;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The checks of a person's card.
+ *
+ * @param card its file or token, as the user named it
+ * @param approver the name that the user gave, or empty
+ */
+public record CardCheck(Proposer holder, String card, String approver) {
+  public Examination examine() throws InterruptedException {
+    List<Finding> findings = new ArrayList<>();
+    Diagnosis result;
+    try {
+      finding().ifPresent(findings::add);
+      result =
+          findings.isEmpty()
+              ? Diagnoses.good("card", "it opens, and the ring accepts it")
+              : Diagnoses.wrong("card", card + " cannot approve");
+    } catch (ClientException e) {
+      result = Diagnoses.of("coordinator", Diagnosis.Verdict.AWAY, Causes.of(e));
+    }
+    return new Examination(
+        Diagnoses.group("ring " + holder.connection().ring(), List.of(result)), findings);
+  }
+
+  private Optional<Finding> finding() throws InterruptedException {
+    CardLocation location = Cards.locate(card);
+    String name = approver.isEmpty() ? nameOfFile(location) : approver;
+    if (location.file().filter(Files::notExists).isPresent()) {
+      return replace("card-lost", name, card + " is gone", location);
+    }
+    Optional<PublicCard> known;
+    try {
+      known = location.publicData();
+    } catch (CardException e) {
+      if (location.file().filter(Files::isReadable).isEmpty()) {
+        throw e;
+      }
+      return replace("card-lost", name, Causes.of(e), location);
+    }
+    Optional<Finding> held =
+        known.flatMap(one -> ofCopies(CardReport.of(one).at(location), location));
+    return held.isPresent() ? held : atRing(location);
+  }
+
+  private static String nameOfFile(CardLocation location) {
+    return location
+        .file()
+        .map(file -> String.valueOf(file.getFileName()).replaceFirst("\\..*", ""))
+        .filter(Name::isValid)
+        .orElse("NAME");
+  }
+
+  /** One usable copy of a held key suffices. */
+  private Optional<Finding> ofCopies(CardReport report, CardLocation location) {
+    List<HeldState> copies = report.heldAt();
+    String name = report.name();
+    if (copies.isEmpty() || copies.stream().anyMatch(copy -> copy.is(HeldAnswer.OK))) {
+      return Optional.empty();
+    }
+    for (HeldState copy : copies) {
+      if (copy.is(HeldAnswer.LOCKED)) {
+        return fault(
+            "card-locked",
+            name,
+            "wrong PINs have locked it at " + copy.node(),
+            List.of(
+                Step.run("card", "unlock", name, "--card", "CARD")
+                    .approvedBy("a quorum, who each run it")));
+      }
+      if (!copy.is(HeldAnswer.DESTROYED) && !copy.is(HeldAnswer.UNKNOWN)) {
+        return fault(
+            "card-unreachable",
+            name,
+            "its node %s is %s".formatted(copy.node(), copy.state()),
+            List.of(Step.run("doctor").at(copy.node())));
+      }
+    }
+    return replace(
+        "card-lost", name, "its key is destroyed or missing at every node that held it", location);
+  }
+
+  private Optional<Finding> atRing(CardLocation location) throws InterruptedException {
+    try (ApproverCard opened = holder.card().get()) {
+      String name = opened.name();
+      CardConnection connection =
+          new CardConnection(
+              holder.connection(), holder.home().resolve("connections"), opened, line -> {});
+      try {
+        connection.synchronize();
+      } catch (ClientException e) {
+        return switch (CheckCodes.ofRefusal(String.valueOf(e.getMessage()))) {
+          case "call:card" ->
+              replace(
+                  "card-replaced",
+                  name,
+                  "the ring does not list "
+                      + card
+                      + ", which is an old copy or was never enrolled. Use the current card if it exists",
+                  location);
+          case "call:revoked" ->
+              fault(
+                  "card-revoked",
+                  name,
+                  "it is revoked",
+                  List.of(Step.byHand("enrol a new card under another name")));
+          default -> throw e;
+        };
+      }
+      long now = Clock.systemUTC().instant().getEpochSecond();
+      return connection
+          .ring()
+          .agent(name)
+          .filter(listed -> listed.notAfter() < now)
+          .flatMap(
+              listed ->
+                  fault("card-expired", name, "it has expired", List.of(ExpiryFindings.RENEW)));
+    }
+  }
+
+  private Optional<Finding> replace(String cause, String name, String text, CardLocation location) {
+    List<Step> cure = new ArrayList<>();
+    if (location.file().filter(Files::exists).isPresent()) {
+      String aside =
+          Stream.iterate(card + ".old", file -> file + ".old")
+              .filter(file -> !Files.exists(Path.of(file)))
+              .findFirst()
+              .orElseThrow();
+      cure.add(Step.rename(card, aside));
+    }
+    cure.add(
+        Step.run(
+            "card", "new", name, "--card", location.file().isPresent() ? card : "CARD", "--force"));
+    cure.add(
+        Step.run("member", "replace-card", name + ".enrol", "--words", "WORDS").administered());
+    return fault(cause, name, text, cure);
+  }
+
+  private static Optional<Finding> fault(String cause, String name, String text, List<Step> cure) {
+    return Optional.of(new Finding(cause, "card " + name, State.NEEDS_STEP, text, cure));
+  }
+}

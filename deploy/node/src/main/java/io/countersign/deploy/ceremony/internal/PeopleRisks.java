@@ -1,0 +1,41 @@
+package io.countersign.deploy.ceremony.internal;
+
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.evidence.Role;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What the loss of a person's or a requester's machine would mean for a ring of {@code ring init}.
+ */
+public final class PeopleRisks {
+  private static final int QUORUM = 2;
+
+  private PeopleRisks() {}
+
+  public static List<String> lines(Plan plan) {
+    List<String> people = plan.agents().stream().map(Plan.Agent::name).distinct().toList();
+    int left = people.size() - 1;
+    List<String> lines = new ArrayList<>();
+    lines.add("IF THE CARD, PIN OR MACHINE OF %s IS LOST".formatted(String.join(" OR ", people)));
+    lines.add(
+        "  cards: left %d, needed %d; %s"
+            .formatted(
+                left,
+                QUORUM,
+                left < QUORUM
+                    ? "THE RING ENDS"
+                    : "the others approve a new one. %d lost at once END THE RING"
+                        .formatted(people.size() - QUORUM + 1)));
+    for (Plan.Seat requester : plan.seats(Role.REQUESTER)) {
+      lines.add("IF THE MACHINE OF THE REQUESTER %s IS LOST".formatted(requester.name()));
+      lines.add(
+          plan.v() >= PlanAccess.LATEST_PLAN
+              ? "  nothing is signed until one of the people runs, and %d approve: countersign node replace %s --local --card CARD --connection %s.connection"
+                  .formatted(QUORUM, requester.name(), plan.ring())
+              : "  THE RING ENDS, unless that requester has a backup, or 'countersign ring upgrade' was run");
+    }
+    return lines;
+  }
+}
