@@ -1,5 +1,7 @@
 package io.countersign.protocol.evidence;
 
+import java.util.List;
+import java.util.ArrayList;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
@@ -100,24 +102,35 @@ public final class Json {
    *     that type, or are a later version of it
    */
   public static <T> T read(String check, byte[] octets, Class<T> type) {
-    OptionalInt latest = Versions.latest(type);
-    boolean earlier =
-        latest.isPresent() && version(check, octets, latest.getAsInt()) < latest.getAsInt();
-    return read(STRICT, check, earlier ? withAddedField(octets, type) : octets, type);
+    Versions.latest(type).ifPresent(latest -> version(check, octets, latest));
+    return read(STRICT, check, withAddedFields(octets, type), type);
   }
 
   /**
-   * Supplies the empty {@linkplain ReadsUpTo#adds field that an earlier version lacks}. An object
-   * that states it nevertheless is then refused for the duplicate.
+   * Supplies the {@linkplain ReadsUpTo#adds optional fields} that have no text. An object that
+   * states an empty one is then refused for the duplicate.
    */
-  private static byte[] withAddedField(byte[] octets, Class<?> type) {
+  private static byte[] withAddedFields(byte[] octets, Class<?> type) {
     ReadsUpTo format = type.getAnnotation(ReadsUpTo.class);
-    if (format == null || format.adds().isEmpty()) {
+    if (format == null || format.adds().length == 0) {
       return octets;
     }
+    List<String> empty = new ArrayList<>(List.of(format.adds()));
+    try (JsonParser parser = MAPPER.createParser(octets)) {
+      parser.nextToken();
+      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        if (parser.nextToken() != null && empty.contains(name) && parser.getTextLength() > 0) {
+          empty.remove(name);
+        }
+        parser.skipChildren();
+      }
+    } catch (IOException malformed) {
+      return octets;
+    }
+    empty.replaceAll(name -> '"' + name + "\":\"\",");
     return OBJECT_START
         .matcher(new String(octets, StandardCharsets.ISO_8859_1))
-        .replaceFirst("$0\"" + format.adds() + "\":\"\",")
+        .replaceFirst("$0" + String.join("", empty))
         .getBytes(StandardCharsets.ISO_8859_1);
   }
 

@@ -1,5 +1,7 @@
 package io.countersign.protocol.evidence;
 
+import java.util.List;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.form.Remarks;
@@ -12,7 +14,7 @@ import java.security.NoSuchAlgorithmException;
  * A client's request to sign one document with one key and algorithm. Its id is the SHA-256 of the
  * signed JWS payload, so a request always has the same id everywhere (I6).
  *
- * @param v version: 1, or 2 with a note
+ * @param v version: 1; 2 with a note; 3 with any later optional field
  * @param key name of the key
  * @param purpose one of the key's purposes, stated here so that the requester's signature covers
  *     it; or {@code batch} or {@code grant} for a request that is only approved
@@ -28,8 +30,10 @@ import java.security.NoSuchAlgorithmException;
  * @param notAfter epoch seconds; no approval, vote or signature is given later
  * @param nonce 16 bytes in hex, chosen by the client
  * @param note the requester's reason, which nobody verifies; empty for none
+ * @param loseKeys the keys that a change of the ring may lose for good, separated by commas; empty
+ *     for none
  */
-@ReadsUpTo(value = SigningRequest.NOTED_VERSION, adds = "note")
+@ReadsUpTo(value = SigningRequest.EXTENDED_VERSION, adds = {"note", "loseKeys"})
 public record SigningRequest(
     int v,
     String key,
@@ -44,12 +48,16 @@ public record SigningRequest(
     long notBefore,
     long notAfter,
     String nonce,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) String note) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String note,
+@JsonInclude(JsonInclude.Include.NON_EMPTY) String loseKeys) {
   public static final String TYPE = "countersign-request+jws";
   public static final int VERSION = 1;
 
   /** The version that has a {@link #note}. */
   static final int NOTED_VERSION = 2;
+
+/** The version that has at least one of the optional fields after the note. */
+static final int EXTENDED_VERSION = 3;
 
   /** Maximum validity of a request: 400 days. */
   public static final long MAX_VALIDITY_SECONDS = 400L * 24 * 3600;
@@ -65,7 +73,11 @@ public record SigningRequest(
   public static final String MODE_ANY = "any";
 
   public SigningRequest {
-    Remarks.require("request", "note", note, v, NOTED_VERSION);
+    Remarks.require("request", "note", note, loseKeys.isEmpty() ? v : version(note, ""), NOTED_VERSION);
+    if (!loseKeys.isEmpty()) {
+      check(v == EXTENDED_VERSION && RequestKind.of(purpose) == RequestKind.ADMIN, "loseKeys needs version 3 and the purpose admin");
+      List.of(loseKeys.split(",", -1)).forEach(lost -> Name.require("key", lost));
+    }
     Name.require("key", key);
     Name.require("purpose", purpose);
     Name.require("requester", requester);
@@ -99,6 +111,11 @@ public record SigningRequest(
     check(Hex.spells(nonce, 16), "nonce must be 16 bytes in lower-case hex");
   }
 
+  /** Creates a request that may lose no key. */
+  public SigningRequest(int v, String key, String purpose, String alg, String mode, String digest, long size, String name, String form, String requester, long notBefore, long notAfter, String nonce, String note) {
+    this(v, key, purpose, alg, mode, digest, size, name, form, requester, notBefore, notAfter, nonce, note, "");
+  }
+
   /** Creates a request without a note. */
   public SigningRequest(
       int v,
@@ -125,8 +142,24 @@ public record SigningRequest(
    * @param text one line of at most 256 characters; empty for none
    */
   public SigningRequest withNote(String text) {
+    return with(text, loseKeys);
+  }
+
+  /** Returns this request with {@link #loseKeys}, in the earliest version that can hold them. */
+  public SigningRequest withLoseKeys(String keys) {
+    return with(note, keys);
+  }
+
+  private static int version(String note, String loseKeys) {
+    if (!loseKeys.isEmpty()) {
+      return EXTENDED_VERSION;
+    }
+    return note.isEmpty() ? VERSION : NOTED_VERSION;
+  }
+
+  private SigningRequest with(String text, String keys) {
     return new SigningRequest(
-        text.isEmpty() ? VERSION : NOTED_VERSION,
+        version(text, keys),
         key,
         purpose,
         alg,
@@ -139,7 +172,7 @@ public record SigningRequest(
         notBefore,
         notAfter,
         nonce,
-        text);
+        text, keys);
   }
 
   public SignatureAlgorithm algorithm() {

@@ -66,6 +66,7 @@ public final class PendingRequests {
    * @param name the document's name, which approvers see
    * @param content the document, unless it is too large to send
    * @param note the requester's reason, or empty
+   * @param loseKeys as in {@link SigningRequest}
    */
   public record Spec(
       String name,
@@ -77,7 +78,7 @@ public final class PendingRequests {
       String mode,
       Duration validity,
       String purpose,
-      String note) {
+      String note, String loseKeys) {
     /** Creates the parameters of a request without a note. */
     public Spec(
         String name,
@@ -89,11 +90,15 @@ public final class PendingRequests {
         String mode,
         Duration validity,
         String purpose) {
-      this(name, size, digest, content, key, algorithm, mode, validity, purpose, "");
+      this(name, size, digest, content, key, algorithm, mode, validity, purpose, "", "");
     }
 
     public Spec withNote(String text) {
-      return new Spec(name, size, digest, content, key, algorithm, mode, validity, purpose, text);
+      return new Spec(name, size, digest, content, key, algorithm, mode, validity, purpose, text, loseKeys);
+    }
+
+    public Spec withLoseKeys(String keys) {
+      return new Spec(name, size, digest, content, key, algorithm, mode, validity, purpose, note, keys);
     }
 
     /** Returns true if the bytes are a valid signature of the document under the key. */
@@ -262,7 +267,7 @@ public final class PendingRequests {
             now,
             now + spec.validity().toSeconds(),
             HexFormat.of().formatHex(nonce));
-    SigningRequest noted = request.withNote(spec.note());
+    SigningRequest noted = request.withNote(spec.note()).withLoseKeys(spec.loseKeys());
     return sign(job == null ? noted : JobRequests.bound(noted, job.credential()));
   }
 
@@ -318,6 +323,7 @@ public final class PendingRequests {
   private static boolean isFor(Spec spec, SigningRequest pending) {
     return pending.form().equals(form(spec))
         && Notes.resumes(spec.note(), pending)
+ && spec.loseKeys().equals(pending.loseKeys())
         && (pending.purpose().equals(spec.purpose())
             || (RequestKind.of(pending.purpose()) == RequestKind.DOCUMENT
                 && spec.key().record().signsAnything()));

@@ -16,8 +16,8 @@ public @interface ReadsUpTo {
   int value();
 
   /**
-   * Returns the name of a text field that only this version has, if there is one. The same record
-   * then reads the version before, with that field empty.
+   * Returns the text fields that version 1 lacks. Each is left out when it is empty. The record's
+   * constructor checks that the version fits them.
    */
-  String adds() default "";
+  String[] adds() default {};
 }
