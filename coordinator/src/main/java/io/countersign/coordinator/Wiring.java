@@ -39,6 +39,7 @@ import io.countersign.coordinator.internal.status.Counters;
 import io.countersign.coordinator.internal.status.StatusViews;
 import io.countersign.coordinator.internal.support.JumpGuardedClock;
 import io.countersign.coordinator.internal.support.MonotonicClock;
+import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.coordinator.internal.token.TokenCache;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.InboundBudget;
@@ -184,6 +185,7 @@ final class Wiring {
             vetoes,
             new LatestBook(),
             new AtomicReference<>(RecordOrder.UNREAD),
+            CardUses.get(context.getSystem()),
             fromRequests);
     this.requests =
         new RequestActors<>(

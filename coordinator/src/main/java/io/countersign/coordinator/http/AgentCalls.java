@@ -2,6 +2,7 @@ package io.countersign.coordinator.http;
 
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
+import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.protocol.evidence.AgentCall;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -48,6 +49,7 @@ final class AgentCalls {
   private final LongSupplier nanos;
   private final IntSupplier most;
   private final SecureRandom random = new SecureRandom();
+  private final CardUses uses;
   private Round current;
   private Round before;
 
@@ -57,10 +59,11 @@ final class AgentCalls {
   /**
    * @param nanos a monotonic clock, such as {@link System#nanoTime}
    */
-  AgentCalls(HttpSetup setup, LongSupplier nanos) {
+  AgentCalls(HttpSetup setup, LongSupplier nanos, CardUses uses) {
     this(
         setup,
         nanos,
+        uses,
         () ->
             Math.max(
                 MIN_CALLS_PER_AGENT,
@@ -71,10 +74,11 @@ final class AgentCalls {
    * @param most the call limit per agent and challenge
    */
   AgentCalls(HttpSetup setup, LongSupplier nanos, int most) {
-    this(setup, nanos, () -> most);
+    this(setup, nanos, new CardUses(), () -> most);
   }
 
-  private AgentCalls(HttpSetup setup, LongSupplier nanos, IntSupplier most) {
+  private AgentCalls(HttpSetup setup, LongSupplier nanos, CardUses uses, IntSupplier most) {
+    this.uses = uses;
     this.setup = setup;
     this.nanos = nanos;
     this.most = most;
@@ -103,6 +107,7 @@ final class AgentCalls {
       requireEvidence(call, evidence);
       takeOnce(call);
       callers.saw(call.agent());
+      uses.called(call.agent(), setup.clock().instant());
       return call.agent();
     } catch (EvidenceException e) {
       throw Problem.refused(e, Optional.empty());

@@ -34,6 +34,7 @@ import io.countersign.coordinator.http.internal.ResponseBudget;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.internal.status.PolicyDetails;
+import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Hex;
@@ -123,7 +124,7 @@ final class Routes {
     HistoryRoutes history = new HistoryRoutes(setup, asker, RequestHistory.get(system), disk);
     this.requests = new RequestRoutes(setup, asker, bodies, evidence, history);
     this.jobs = new JobRoutes(setup, asker, bodies, requests, records);
-    this.calls = new AgentCalls(setup, System::nanoTime);
+    this.calls = new AgentCalls(setup, System::nanoTime, CardUses.get(system));
     this.authority = new CaRoutes(CaService.get(system), ring, bodies);
     this.attachments = new AttachmentRoutes(CaService.get(system), setup, bodies);
     this.receipts = new ReceiptRoutes(CaService.get(system), ring);

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.http;
 
+import io.countersign.coordinator.internal.survival.CardUses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -27,7 +28,7 @@ class AgentCallsTest {
   private final Ring ring = RING.freshRing();
   private long nanos;
   private long drawn;
-  private final AgentCalls calls = new AgentCalls(setup(Clock.systemUTC()), () -> nanos);
+  private final AgentCalls calls = new AgentCalls(setup(Clock.systemUTC()), () -> nanos, new CardUses());
 
   /** The fields of a good call, to be changed one at a time. */
   private final class Draft {
@@ -131,7 +132,7 @@ class AgentCallsTest {
   @Test
   void takesNothingOfAnEarlierLife() {
     String call = new Draft().sign();
-    AgentCalls restarted = new AgentCalls(setup(Clock.systemUTC()), () -> nanos);
+    AgentCalls restarted = new AgentCalls(setup(Clock.systemUTC()), () -> nanos, new CardUses());
 
     Problem refused =
         catchThrowableOfType(Problem.class, () -> restarted.caller(get(call), Optional.empty()));

@@ -1,14 +1,14 @@
 package io.countersign.protocol.evidence;
 
-import java.util.List;
-import io.countersign.protocol.evidence.internal.request.RequestKind;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.form.Remarks;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 
 /**
  * A client's request to sign one document with one key and algorithm. Its id is the SHA-256 of the
@@ -33,7 +33,9 @@ import java.security.NoSuchAlgorithmException;
  * @param loseKeys the keys that a change of the ring may lose for good, separated by commas; empty
  *     for none
  */
-@ReadsUpTo(value = SigningRequest.EXTENDED_VERSION, adds = {"note", "loseKeys"})
+@ReadsUpTo(
+    value = SigningRequest.EXTENDED_VERSION,
+    adds = {"note", "loseKeys"})
 public record SigningRequest(
     int v,
     String key,
@@ -49,15 +51,15 @@ public record SigningRequest(
     long notAfter,
     String nonce,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String note,
-@JsonInclude(JsonInclude.Include.NON_EMPTY) String loseKeys) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String loseKeys) {
   public static final String TYPE = "countersign-request+jws";
   public static final int VERSION = 1;
 
   /** The version that has a {@link #note}. */
   static final int NOTED_VERSION = 2;
 
-/** The version that has at least one of the optional fields after the note. */
-static final int EXTENDED_VERSION = 3;
+  /** The version that has at least one of the optional fields after the note. */
+  static final int EXTENDED_VERSION = 3;
 
   /** Maximum validity of a request: 400 days. */
   public static final long MAX_VALIDITY_SECONDS = 400L * 24 * 3600;
@@ -73,9 +75,12 @@ static final int EXTENDED_VERSION = 3;
   public static final String MODE_ANY = "any";
 
   public SigningRequest {
-    Remarks.require("request", "note", note, loseKeys.isEmpty() ? v : version(note, ""), NOTED_VERSION);
+    Remarks.require(
+        "request", "note", note, loseKeys.isEmpty() ? v : version(note, ""), NOTED_VERSION);
     if (!loseKeys.isEmpty()) {
-      check(v == EXTENDED_VERSION && RequestKind.of(purpose) == RequestKind.ADMIN, "loseKeys needs version 3 and the purpose admin");
+      check(
+          v == EXTENDED_VERSION && RequestKind.of(purpose) == RequestKind.ADMIN,
+          "loseKeys needs version 3 and the purpose admin");
       List.of(loseKeys.split(",", -1)).forEach(lost -> Name.require("key", lost));
     }
     Name.require("key", key);
@@ -112,8 +117,24 @@ static final int EXTENDED_VERSION = 3;
   }
 
   /** Creates a request that may lose no key. */
-  public SigningRequest(int v, String key, String purpose, String alg, String mode, String digest, long size, String name, String form, String requester, long notBefore, long notAfter, String nonce, String note) {
-    this(v, key, purpose, alg, mode, digest, size, name, form, requester, notBefore, notAfter, nonce, note, "");
+  public SigningRequest(
+      int v,
+      String key,
+      String purpose,
+      String alg,
+      String mode,
+      String digest,
+      long size,
+      String name,
+      String form,
+      String requester,
+      long notBefore,
+      long notAfter,
+      String nonce,
+      String note) {
+    this(
+        v, key, purpose, alg, mode, digest, size, name, form, requester, notBefore, notAfter, nonce,
+        note, "");
   }
 
   /** Creates a request without a note. */
@@ -172,7 +193,8 @@ static final int EXTENDED_VERSION = 3;
         notBefore,
         notAfter,
         nonce,
-        text, keys);
+        text,
+        keys);
   }
 
   public SignatureAlgorithm algorithm() {

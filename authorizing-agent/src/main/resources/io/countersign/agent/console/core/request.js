@@ -13,7 +13,7 @@ import { ADMIN_KEY } from './ring.js';
 /**
  * @typedef {{name: string, purpose: string, alg: string, size: number, digest: string}} Document
  * @typedef {Document & {key: string, mode: string, form: string, requester: string, notBefore: number,
- *   notAfter: number, nonce: string, note?: string}} Request the signed payload
+ *   notAfter: number, nonce: string, note?: string, loseKeys?: string}} Request the signed payload
  * @typedef {{id: string, text: string, request: Request, job?: Record<string, string>}} Signed
  *   `job` has a CI job's verified claims, by label
  * @typedef {Document & {content: Bytes | null}} BatchEntry
@@ -30,6 +30,7 @@ import { ADMIN_KEY } from './ring.js';
 const DOCUMENT = { name: String, purpose: String, alg: String, size: Number, digest: String };
 const VALIDITY = { v: Number, key: String, requester: String, notBefore: Number, notAfter: Number };
 const REQUEST = { ...DOCUMENT, ...VALIDITY, mode: String, form: String, nonce: String };
+const OPTIONAL = { note: String, loseKeys: String };
 const BATCH = { v: Number, entries: [{ ...DOCUMENT, content: String }] };
 const GRANT = { ...VALIDITY, purposes: [String], count: Number };
 const USABLE = ['document', 'x509', 'crl', 'ocsp', 'csr', 'cms', 'jws', 'timestamp', 'licence', 'ssh'];
@@ -60,6 +61,17 @@ function requireDocumentForm(code, { name, alg, size, digest }, enclosed) {
   check(plain, code, "a document's name must have 1 to 255 characters, no '/' and no control characters");
 }
 
+/** Version 3 has those of its optional fields that are not empty. @param {Bytes} payload @returns {Request} */
+function readRequest(payload) {
+  const stated = readJson('request', payload);
+  const optional = Object.fromEntries(Object.entries(OPTIONAL).filter(([field]) => stated[field] !== undefined));
+  const request = readVersioned('request', payload, { 1: REQUEST, 2: { ...REQUEST, note: String }, 3: { ...REQUEST, ...optional } });
+  requireRemark('request', request.note);
+  const loses = request.purpose === 'admin' && /^[a-z0-9-]{1,32}(,[a-z0-9-]{1,32})*$/.test(request.loseKeys ?? '');
+  check(request.v < 3 || loses, 'request', 'version 3 needs loseKeys and the purpose admin');
+  return request;
+}
+
 /** Returns true for a record that the coordinator proposes after a resharing. @param {Ring} ring @param {Request} request */
 export const isAutomatic = (ring, { key, purpose, name, requester }) =>
   key === ADMIN_KEY && purpose === 'admin' && /^automatic-\d+-of-./.test(name) && ring.party(requester)?.role === 'coordinator';
@@ -80,9 +92,7 @@ export function requestingCard(ring, requester) {
 export async function verifyRequest(ring, id, text) {
   const jws = parseJws(text, 'request', 12_288);
   check(jws.kid === 'oidc' || text.length <= 8192, 'jws', 'not a text of at most 8192 characters');
-  /** @type {Request} */
-  const request = readVersioned('request', jws.payload, { 1: REQUEST, 2: { ...REQUEST, note: String } });
-  requireRemark('request', request.note);
+  const request = readRequest(jws.payload);
   const { key, purpose, mode, form, notBefore, notAfter } = request;
   requireDocumentForm('request', request, form === 'content');
   const known = ['parallel', 'serial', 'any'].includes(mode) && ['content', 'digest'].includes(form);

@@ -15,6 +15,7 @@ import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.request.RecordOrder;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Counters;
+import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.log.GroupCommitter;
@@ -55,6 +56,7 @@ public record RequestServices(
     ActorRef<VetoForwarder.Message> vetoes,
     LatestBook delegations,
     AtomicReference<RecordOrder> order,
+    CardUses cards,
     ActorRef<RequestNotice> parent) {
 
   /** Returns a test of a request's key and requester, true if an approver may see the request. */

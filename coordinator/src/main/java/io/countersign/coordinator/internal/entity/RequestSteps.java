@@ -10,6 +10,7 @@ import io.countersign.coordinator.internal.request.QuorumView;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.request.StepContext;
+import io.countersign.coordinator.internal.request.SurvivalGate;
 import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -69,6 +70,7 @@ final class RequestSteps {
     }
     RequestCore.Step step = parts.core().step(stored, progress, input, context());
     progress = step.progress();
+    SurvivalGate.noteConsent(step, parts.cards());
     parts.board().saw(step.seen());
     due = step.wake();
     if (input instanceof RequestInput.Tick) {
@@ -126,7 +128,8 @@ final class RequestSteps {
         parts.copies().holds(request),
         parts.board().latencies(),
         parts.delegations().get(),
-        Objects.requireNonNull(parts.order().get()));
+        Objects.requireNonNull(parts.order().get()),
+        parts.cards());
   }
 
   /**

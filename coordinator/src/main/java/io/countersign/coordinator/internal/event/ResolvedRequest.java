@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.event;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.AttemptPlan;
+import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.KeyEpochs;
@@ -10,6 +11,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.SigningModes;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.CardRequests;
@@ -45,6 +47,7 @@ public final class ResolvedRequest {
   private volatile @Nullable AdminDocument admin;
   private volatile @Nullable ResolvedRequest revised;
   private volatile @Nullable Mandate mandate;
+  private volatile @Nullable Configuration proposed;
   private volatile boolean allowedByRevision;
 
   /** A cached header with the arguments that it was derived from. */
@@ -107,6 +110,12 @@ public final class ResolvedRequest {
   public static ResolvedRequest admitted(
       SignedRequest signed, Optional<Octets> content, Ring ring) {
     ResolvedRequest resolved = of(signed, content, ring);
+    if (!signed.request().loseKeys().isEmpty()
+        && !Feature.SURVIVAL_PROOFS.in(ring.formatVersion())) {
+      throw new EvidenceException(
+          "request",
+          "the nodes of this ring may not read loseKeys: leave it out, or run 'countersign ring upgrade'");
+    }
     if (MemberCertificate.isRequested(signed.request())) {
       MemberCertificate.require(ring, signed, content.orElse(null));
       return resolved;
@@ -273,6 +282,20 @@ public final class ResolvedRequest {
     } catch (EvidenceException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
+  }
+
+  /**
+   * Returns the configuration that a request for a record proposes, unless it is {@linkplain
+   * #whyOver over}.
+   */
+  public Optional<Configuration> proposed(Ring ring) {
+    if (content.isEmpty() || whyOver(ring).isPresent()) {
+      return Optional.empty();
+    }
+    if (proposed == null) {
+      proposed = AdminDocument.proposedConfiguration(content.get().toByteArray(), ring);
+    }
+    return Optional.ofNullable(proposed);
   }
 
   /** Returns the signed configuration record, if the document is one (I3). */

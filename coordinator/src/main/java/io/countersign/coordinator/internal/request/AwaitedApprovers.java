@@ -55,8 +55,8 @@ public final class AwaitedApprovers {
 
   /**
    * Returns all people, roles, delegates and holders whose approval would help now; none if enough
-   * devices have their quorum. Each maps to the name in which they would approve, their own if
-   * possible.
+   * devices have their quorum, and no proof is missing. Each maps to the name in which they would
+   * approve, their own if possible.
    */
   public Map<String, String> wantedPeople() {
     Map<String, String> people = new TreeMap<>();
@@ -82,6 +82,10 @@ public final class AwaitedApprovers {
           }
         }
       }
+    } else if (stored.isOpen() && !stored.running() && view.whyHeld().isPresent()) {
+      view.gate().cards().stream()
+          .filter(name -> view.isPerson(name) && !view.devicesOf(name).isEmpty())
+          .forEach(name -> people.put(name, name));
     }
     return people;
   }

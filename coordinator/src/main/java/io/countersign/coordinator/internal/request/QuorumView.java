@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ public final class QuorumView {
   private final IdentityHashMap<SignedApproval, Optional<Acting>> actings = new IdentityHashMap<>();
   private @Nullable List<String> devices;
   private @Nullable Planner planner;
+  private @Nullable SurvivalGate gate;
   private @Nullable UnlockView unlocking;
 
   public QuorumView(Ring ring, RequestState stored, TransientState progress, StepContext context) {
@@ -89,9 +91,25 @@ public final class QuorumView {
     return ring;
   }
 
-  /** Returns why the request is a local change that must wait, or empty if it is not. */
+  /** Returns why a request for a record must wait for its turn or for proof, if it must. */
   Optional<String> whyHeld() {
-    return context.order().whyHeld(stored, this, context.wallClock());
+    if (!SigningRule.isRingRecord(stored.resolved().request())) {
+      return Optional.empty();
+    }
+    // Approvals are proof, so it is too early to miss any while they come in.
+    return context
+        .order()
+        .whyHeld(stored, this, context.wallClock())
+        .or(() -> planner().approvalsComplete() ? gate().whyHeld() : Optional.empty());
+  }
+
+  SurvivalGate gate() {
+    SurvivalGate known = gate;
+    if (known == null) {
+      known = new SurvivalGate(stored, this, context);
+      gate = known;
+    }
+    return known;
   }
 
   /** Returns true if a person's approval counts at some device. */

@@ -101,6 +101,8 @@ import java.util.Optional;
  *  61    unlock      all are open that can or need be   completed     Unlocked, Expired
  *  62    any idle    a local change must wait for its   waiting       nothing; see RecordOrder
  *                    turn
+ *  63    any idle    a record lacks proof that a key    waiting       nothing; see SurvivalGate
+ *                    survives it
  * </pre>
  *
  * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line

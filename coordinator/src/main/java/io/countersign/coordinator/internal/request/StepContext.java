@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.request;
 import io.countersign.coordinator.internal.delegation.DelegationBook;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.LatencyEstimator;
+import io.countersign.coordinator.internal.survival.CardUses;
 import java.time.Instant;
 
 /**
@@ -26,7 +27,8 @@ public record StepContext(
     boolean mayAsk,
     LatencyEstimator latencies,
     DelegationBook delegations,
-    RecordOrder order) {
+    RecordOrder order,
+    CardUses cards) {
 
   /** Creates a context without other requests for records. */
   public StepContext(
@@ -47,7 +49,8 @@ public record StepContext(
         mayAsk,
         latencies,
         delegations,
-        RecordOrder.NONE);
+        RecordOrder.NONE,
+        new CardUses());
   }
 
   /** Creates a context without delegations. */

@@ -15,6 +15,7 @@ import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.LatencyEstimator;
 import io.countersign.coordinator.internal.health.LockReports;
+import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -66,6 +67,7 @@ public final class RequestBench {
 
   DelegationBook delegations = DelegationBook.EMPTY;
 
+  final CardUses cards = new CardUses();
   RecordOrder order = RecordOrder.NONE;
 
   RequestCore.Step last;
@@ -132,7 +134,8 @@ public final class RequestBench {
                 mayAsk,
                 latencies,
                 delegations,
-                order));
+                order,
+                cards));
     RequestState folded = stored;
     for (RequestEvent event : last.events()) {
       folded = folded.apply(event, ring.ring());

@@ -78,7 +78,8 @@ public final class PendingRequests {
       String mode,
       Duration validity,
       String purpose,
-      String note, String loseKeys) {
+      String note,
+      String loseKeys) {
     /** Creates the parameters of a request without a note. */
     public Spec(
         String name,
@@ -94,11 +95,13 @@ public final class PendingRequests {
     }
 
     public Spec withNote(String text) {
-      return new Spec(name, size, digest, content, key, algorithm, mode, validity, purpose, text, loseKeys);
+      return new Spec(
+          name, size, digest, content, key, algorithm, mode, validity, purpose, text, loseKeys);
     }
 
     public Spec withLoseKeys(String keys) {
-      return new Spec(name, size, digest, content, key, algorithm, mode, validity, purpose, note, keys);
+      return new Spec(
+          name, size, digest, content, key, algorithm, mode, validity, purpose, note, keys);
     }
 
     /** Returns true if the bytes are a valid signature of the document under the key. */
@@ -323,7 +326,7 @@ public final class PendingRequests {
   private static boolean isFor(Spec spec, SigningRequest pending) {
     return pending.form().equals(form(spec))
         && Notes.resumes(spec.note(), pending)
- && spec.loseKeys().equals(pending.loseKeys())
+        && spec.loseKeys().equals(pending.loseKeys())
         && (pending.purpose().equals(spec.purpose())
             || (RequestKind.of(pending.purpose()) == RequestKind.DOCUMENT
                 && spec.key().record().signsAnything()));

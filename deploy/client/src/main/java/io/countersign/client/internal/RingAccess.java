@@ -211,7 +211,8 @@ public final class RingAccess implements AutoCloseable {
         options.mode(),
         options.validity(),
         toBeSigned.purpose(),
-        options.note());
+        options.note(),
+        "");
   }
 
   /** Returns a new signed request, which is neither stored nor sent. */

@@ -52,12 +52,8 @@ public final class HeldCopies {
     }
     return HeldState.nodesOf(ring, name).stream()
         .filter(at -> !here.contains(at.node()))
-        .filter(at -> !isGone(HeldState.of(at, ring.agent(name).orElseThrow().serial())))
+        .filter(at -> !HeldState.of(at, ring.agent(name).orElseThrow().serial()).isGone())
         .map(HeldAt::node)
         .toList();
-  }
-
-  private static boolean isGone(HeldState copy) {
-    return copy.is(HeldAnswer.DESTROYED) || copy.is(HeldAnswer.UNKNOWN);
   }
 }

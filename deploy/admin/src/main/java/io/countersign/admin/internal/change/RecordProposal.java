@@ -2,8 +2,8 @@ package io.countersign.admin.internal.change;
 
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.PendingRequests;
-import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.survival.Survival;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
 import io.countersign.deploy.review.internal.Loss;
@@ -72,11 +72,7 @@ final class RecordProposal {
     Configuration content = begun.orElse(wanted);
     int version = format.choose(content, begun.isPresent());
     Configuration before = ring().configuration();
-    List<Loss> losses =
-        LockChanges.changed(before, content).isEmpty()
-            ? LockChanges.losses(ring(), content, new LocksView(List.of()), List.of(), losing)
-            : LockChanges.losses(
-                ring(), content, session.api().locks(), session.api().status().devices(), losing);
+    List<Loss> losses = losses(content, losing);
     List<String> lines = new ArrayList<>(ChangeSummary.lines(losses, before, content, shortened));
     lines.addAll(warnings);
     lines.addAll(LockChanges.reminders(before, content, losses));
@@ -103,6 +99,13 @@ final class RecordProposal {
           new Configuration(RecordDraft.following(ring(), content.record()), content.policy());
       drafts.keep(ring(), content, version);
     }
+  }
+
+  /** Returns a change's warnings, and has its requests name those of its keys that may be lost. */
+  List<Loss> losses(Configuration content, Set<String> losing) throws InterruptedException {
+    signatures.losing(
+        Survival.affected(ring(), content).stream().filter(losing::contains).toList());
+    return LossCheck.of(ring(), content, LossCheck.signs(session, content), losing);
   }
 
   /** Has the record that devices are bound to signed, and submits it. */

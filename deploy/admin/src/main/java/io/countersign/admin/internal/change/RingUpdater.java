@@ -7,7 +7,6 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.client.Outcome;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
-import io.countersign.deploy.review.internal.Losses;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
@@ -326,7 +325,7 @@ public final class RingUpdater implements AutoCloseable {
           byte[] document = promised.get();
           Configuration before = ring().configuration();
           Configuration after = AdminDocument.proposedConfiguration(document, ring());
-          confirm(ChangeSummary.lines(Losses.of(ring(), after), before, after, shortened));
+          confirm(ChangeSummary.lines(proposal.losses(after, losing), before, after, shortened));
           long sequence = ring().sequence() + 1;
           proposal.signAndSubmitPromised(document, clock);
           behind = delivery.awaitApplied();

@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.change;
 
+import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ClientException;
@@ -8,6 +9,7 @@ import io.countersign.client.internal.CheckCodes;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.internal.RequestSpecs;
@@ -15,6 +17,7 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -25,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The signatures of the ring's keys on the documents of a change. Asking again repeats the request.
@@ -41,6 +45,8 @@ public final class Signatures {
   private final String note;
   private final Clock clock;
   private final List<PendingRequests.Spec> obtained = new ArrayList<>();
+  private String loseKeys = "";
+  private String signedNote;
 
   /** A request that is not signed, or not yet. */
   public static final class Unsigned extends RuntimeException {
@@ -69,7 +75,43 @@ public final class Signatures {
     this.session = session;
     this.timeout = timeout;
     this.note = note;
+    this.signedNote = note;
     this.clock = clock;
+  }
+
+  /**
+   * Has the requests of the current change say that these keys may be lost, as far as the ring's
+   * nodes can read that.
+   */
+  void losing(List<String> keys) throws InterruptedException {
+    boolean signed = Feature.SURVIVAL_PROOFS.in(session.ring().formatVersion());
+    loseKeys = signed ? String.join(",", keys) : "";
+    signedNote = note;
+    if (signed || keys.isEmpty()) {
+      return;
+    }
+    if (!nodesReadNotes()) {
+      session
+          .listener()
+          .progress(
+              "some nodes are too old to show --lose-key to the approvers: tell them yourself");
+      return;
+    }
+    try {
+      signedNote = Remarks.typed("note", AcceptedLoss.inNote(String.join(",", keys), note));
+    } catch (IllegalArgumentException tooLong) {
+      throw new AdminException(
+          AdminException.Reason.LOCAL, "with the keys that may be lost, " + tooLong.getMessage());
+    }
+  }
+
+  private boolean nodesReadNotes() throws InterruptedException {
+    Map<String, Integer> versions = session.api().formatVersions();
+    return !versions.isEmpty()
+        && versions.entrySet().stream()
+            .allMatch(
+                node ->
+                    node.getValue() >= Remarks.READERS || session.ring().revokes(node.getKey()));
   }
 
   /** Describes a request for a document of the admin key. */
@@ -83,7 +125,8 @@ public final class Signatures {
             "parallel",
             validity,
             purpose)
-        .withNote(note);
+        .withNote(signedNote)
+        .withLoseKeys(purpose.equals(Purposes.ADMIN) ? loseKeys : "");
   }
 
   /** Describes a request by which a key agrees to a change that concerns it. */
@@ -97,7 +140,8 @@ public final class Signatures {
             SigningRequest.MODE_ANY,
             AGREEMENT,
             Purposes.ADMIN)
-        .withNote(note);
+        .withNote(signedNote)
+        .withLoseKeys(loseKeys);
   }
 
   private static Document document(byte[] content, SignatureAlgorithm algorithm)
@@ -166,5 +210,7 @@ public final class Signatures {
       session.requests().forget(spec);
     }
     obtained.clear();
+    loseKeys = "";
+    signedNote = note;
   }
 }

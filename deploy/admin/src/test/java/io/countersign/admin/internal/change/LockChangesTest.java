@@ -7,9 +7,9 @@ import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.admin.internal.unlock.UnlockRequests;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.internal.status.OpenShares;
-import io.countersign.deploy.review.internal.LockLoss;
+import io.countersign.coordinator.internal.survival.Signs;
+import io.countersign.deploy.review.internal.Costs;
 import io.countersign.deploy.review.internal.Loss;
-import io.countersign.deploy.review.internal.Losses;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -18,7 +18,9 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.wire.LockState;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -39,9 +41,9 @@ class LockChangesTest {
     Configuration after =
         people.add(RingChange.of(ring).revoke("bo"), "eve", DEVICES).configuration(Instant.now());
 
-    assertThatThrownBy(() -> assess(before, after, locks("ada", "bo", "cy")))
-        .hasMessageContaining("this would lose key main");
-    assess(before, after, locks("ada", "bo", "dee"));
+    assertThatThrownBy(() -> losses(after, locks("ada", "bo", "cy")))
+        .hasMessageContaining("would lose key main");
+    assertThat(losses(after, locks("ada", "bo", "dee"))).noneMatch(Loss::isGrave);
     assertThat(LockChanges.reminders(before, after, List.of()))
         .singleElement()
         .asString()
@@ -54,18 +56,15 @@ class LockChangesTest {
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
     Custody.Storage locked = new Custody.Storage(TestRing.MAIN, Custody.Storage.REQUEST, 0);
     people.take(ring, RingChange.of(ring).custody(custody -> custody.with(locked)));
-    Configuration before = ring.configuration();
     Configuration after =
         people.add(RingChange.of(ring), "bo", DEVICES).configuration(Instant.now());
     List<LocksView.Share> all = locks("ada", "bo", "cy").shares();
 
-    assess(before, after, new LocksView(all.subList(0, 2)));
-    assertThatThrownBy(() -> assess(before, after, new LocksView(all.subList(0, 1))))
-        .hasMessageContaining("start its devices");
-    assess(
-        before,
-        RingChange.of(ring).revoke("bo").configuration(Instant.now()),
-        new LocksView(List.of()));
+    assertThat(losses(after, new LocksView(all.subList(0, 2))))
+        .extracting(Loss::kind)
+        .containsExactly(Loss.Kind.UNPROVEN);
+    assertThat(losses(after, new LocksView(all.subList(0, 1))).get(0).text())
+        .contains("perhaps lose key main", "device-2, device-3");
   }
 
   @Test
@@ -74,13 +73,16 @@ class LockChangesTest {
     lockMain();
     Configuration after = RingChange.of(ring).revoke("bo").configuration(Instant.now());
 
-    assertThat(LockChanges.losses(ring, after, new LocksView(List.of()), List.of(), Set.of()))
+    assertThat(losses(after, new LocksView(List.of())))
         .extracting(Loss::phrase)
         .startsWith("perhaps lose key main for good");
   }
 
-  private static void assess(Configuration before, Configuration after, LocksView locks) {
-    assertThat(LockChanges.assess(before, after, locks, Set.of())).isEmpty();
+  private List<Loss> losses(Configuration after, LocksView locks, String... losing) {
+    Map<String, Signs.Report> up = new HashMap<>();
+    DEVICES.forEach(
+        name -> up.put(name, new Signs.Report(List.of("main/add", "swa/add"), List.of())));
+    return LossCheck.of(ring, after, new Signs(up, locks, Signs.NONE.cards()), Set.of(losing));
   }
 
   private void lockMain() {
@@ -97,12 +99,11 @@ class LockChangesTest {
     Configuration after = RingChange.of(ring).revoke("bo").configuration(Instant.now());
     LocksView locks = new LocksView(List.of());
 
-    List<Loss> losses = Losses.of(ring, after, LockChanges.assess(before, after, locks, Set.of()));
-    assertThatThrownBy(() -> LossConsent.require(losses, Set.of("other")))
+    List<Loss> losses = losses(after, locks, "main");
+    assertThatThrownBy(() -> losses(after, locks, "other"))
         .hasMessageContainingAll("lose key main for good", "member add", "--lose-key main");
-    LossConsent.require(losses, Set.of("main"));
     assertThat(losses).extracting(Loss::phrase).startsWith("lose key main for good");
-    assertThat(Losses.of(ring, after)).isEqualTo(losses);
+    assertThat(Costs.of(ring, after)).startsWith(losses.get(0));
     assertThat(LockChanges.reminders(before, after, losses)).isEmpty();
   }
 
@@ -113,8 +114,9 @@ class LockChangesTest {
     lockMain();
     Configuration after = RingChange.of(ring).revoke("bo").configuration(Instant.now());
 
-    assertThat(LockChanges.assess(ring.configuration(), after, new LocksView(List.of()), Set.of()))
-        .containsExactly(new LockLoss("main", List.of("device-3"), false));
+    assertThat(Costs.of(ring, after))
+        .extracting(Loss::phrase)
+        .startsWith("lose the share of key main at device-3");
   }
 
   @Test
@@ -123,7 +125,7 @@ class LockChangesTest {
     lockMain();
     Configuration after = RingChange.of(ring).deleteKey(TestRing.MAIN).configuration(Instant.now());
 
-    assertThat(LockLoss.between(ring.configuration(), after)).isEmpty();
+    assertThat(Costs.of(ring, after)).extracting(Loss::kind).containsExactly(Loss.Kind.DELETION);
   }
 
   @Test

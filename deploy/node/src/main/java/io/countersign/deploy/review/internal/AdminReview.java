@@ -25,6 +25,7 @@ final class AdminReview {
   private AdminReview() {}
 
   static Review of(Ring ring, SigningRequest request, byte[] bytes, Page page) {
+    page.leadWith(Headline.acceptedLoss(request));
     try {
       if (request.key().equals(RingRecord.SWA)) {
         return record(ring, request, bytes, page);
@@ -120,7 +121,7 @@ final class AdminReview {
   private static List<Change> changes(
       String kind, Ring ring, Configuration after, int version, Page page) {
     Configuration before = ring.configuration();
-    List<Loss> losses = Losses.of(ring, after);
+    List<Loss> losses = Costs.of(ring, after);
     losses.forEach(loss -> page.warn(loss.text()));
     SoleSigners.lines(before, after).forEach(page::note);
     List<Change> changes =

@@ -156,6 +156,13 @@ public record ConfigurationDiff(List<Change> changes) {
           ? new Change("revoke", kind, names, "revoke " + who, List.of())
           : new Change("delete", kind, names, "delete " + who + " for good", List.of());
     }
+    if (label.equals(Entries.LEAVING) && byValue.size() == 1) {
+      String text =
+          byValue.containsKey(Entries.YES)
+              ? "plan the departure of %s"
+              : "end the planned departure of %s";
+      return new Change("change", kind, names, text.formatted(who), List.of());
+    }
     String head = "change " + label + " of " + who;
     if (byValue.size() == 1) {
       return new Change("change", kind, names, head + ": " + transition(edits), List.of());

@@ -63,13 +63,13 @@ final class CopyLoss {
     String copies =
         parties.entrySet().stream()
             .map(one -> noun(one.getKey()) + " of " + String.join(", ", one.getValue()))
-            .collect(Collectors.joining(", and no "));
+            .collect(Collectors.joining(", and the "));
     return Optional.of(
         new Loss(
             Loss.Kind.COPY,
             List.of(),
             "needs new backups",
-            "Afterwards no %s is up to date and can be opened: make new ones with 'countersign backup'."
+            "After this change the %s will no longer restore everything: make new ones with 'countersign backup'."
                 .formatted(copies)));
   }
 

@@ -110,7 +110,7 @@ final class CustodyNotes {
           name,
           "for key "
               + name
-              + ", the shares of family mult are destroyed for good; mode serial then uses the new shares, and gives the same signatures",
+              + ", serial signing then uses the same shares as parallel signing; the public key and its signatures stay the same",
           List.of());
     }
   }

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 final class Entries {
   static final String NONE = "none";
   static final String YES = "yes";
+  static final String LEAVING = "leaving";
   static final String REVOKED = "revoked";
   static final String DELETED = "deleted";
 
@@ -448,7 +449,7 @@ final class Entries {
 
   private void custody(Custody custody) {
     custody.reshares().forEach(this::resharing);
-    custody.leaving().forEach(device -> entry("party", device).flag("leaving", true));
+    custody.leaving().forEach(device -> entry("party", device).flag(LEAVING, true));
     for (Custody.Storage storage : custody.keys()) {
       long every = storage.refreshEvery();
       entry("key", storage.name())

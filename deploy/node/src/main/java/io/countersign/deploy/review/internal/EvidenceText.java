@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -21,6 +22,11 @@ public final class EvidenceText {
   public static List<String> lines(EvidenceReport report) {
     Findings found = report.findings();
     List<String> lines = new ArrayList<>();
+    if (!found.request().loseKeys().isEmpty()) {
+      lines.add(
+          "its request accepted losing %s for good"
+              .formatted(KeyNames.of(AcceptedLoss.of(found.request()))));
+    }
     lines.add(
         "asked for by %s, as '%s': request %s"
             .formatted(found.request().requester(), found.request().name(), found.requestId()));

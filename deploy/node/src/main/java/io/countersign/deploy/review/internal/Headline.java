@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import io.countersign.coordinator.internal.ca.CrlContext;
+import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -52,8 +53,11 @@ public record Headline(String kind, String sentence) {
       case ADMIN ->
           request.key().equals(RingRecord.SWA)
               ? new Headline(
-                  RING_CHANGE, "sign a configuration record named " + name(request.name()))
-              : new Headline(KEY_CHANGE, sign);
+                  RING_CHANGE,
+                  acceptedLoss(request)
+                      + "sign a configuration record named "
+                      + name(request.name()))
+              : new Headline(KEY_CHANGE, acceptedLoss(request) + sign);
       case BATCH -> new Headline("Batch", "sign a list of documents with " + key);
       case GRANT ->
           new Headline(
@@ -64,6 +68,12 @@ public record Headline(String kind, String sentence) {
               "Unseal", "give " + request.requester() + " a secret that " + key + " protects");
       case UNKNOWN -> new Headline("Unknown request", sign);
     };
+  }
+
+  /** Returns the first words for a change that was requested with {@code --lose-key}, or none. */
+  static String acceptedLoss(SigningRequest request) {
+    List<String> keys = AcceptedLoss.shown(request);
+    return keys.isEmpty() ? "" : "accept losing %s for good; ".formatted(KeyNames.of(keys));
   }
 
   /** Returns the headline of a request whose content has been reviewed. */

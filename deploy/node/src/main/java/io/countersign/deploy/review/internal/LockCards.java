@@ -3,7 +3,6 @@ package io.countersign.deploy.review.internal;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
-import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,18 +30,6 @@ public record LockCards(int need, Set<Card> all) {
       byDevice.put(holder.device(), new LockCards(holder.quorum(), cards));
     }
     return byDevice;
-  }
-
-  /** Returns true if enough of the cards count together. One person counts once. */
-  public boolean suffice(Configuration content) {
-    return Roster.of(content).distinct(all.stream().map(Card::name).toList(), holder -> true)
-        >= need;
-  }
-
-  /** Returns this lock with only the cards that are also among the others. */
-  public LockCards within(LockCards others) {
-    return new LockCards(
-        need, all.stream().filter(others.all()::contains).collect(Collectors.toSet()));
   }
 
   private static String enrolment(AccessPolicy policy, String name) {

@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.coordinator.internal.survival.Risk;
 import io.countersign.protocol.evidence.RingRecord;
 import java.util.List;
 
@@ -16,18 +17,16 @@ public record Loss(Kind kind, List<String> keys, String phrase, String text) {
   public enum Kind {
     /** A key is deleted, which the change itself says. */
     DELETION,
-    /** Too few of a key's locks could be opened. */
-    LOCKS,
-    /** Too few of a key's devices stay in the ring. */
-    DEVICES,
-    /** A key has too few approvers to consent to new ones. */
-    OWNERS,
-    /** Too few of a key's locks are known to open afterwards. */
+    /** Too few of a key's shares or cards remain. */
+    KEY,
+    /** A key then depends on devices that have not shown their shares. */
     DOUBT,
     /** A key does not sign until it gets approvers. */
     APPROVERS,
     /** A device's locked share could not be opened. */
     SHARE,
+    /** A key then depends on cards that nobody checks. */
+    UNPROVEN,
     /** A key signs, but would not after one more loss. */
     SPARE,
     /** A backup or standby no longer restores all that it did. */
@@ -36,30 +35,30 @@ public record Loss(Kind kind, List<String> keys, String phrase, String text) {
 
   /** Returns true if a key is lost for good although the change does not delete it. */
   public boolean losesKey() {
-    return kind == Kind.LOCKS || kind == Kind.DEVICES || kind == Kind.OWNERS;
+    return kind == Kind.KEY;
   }
 
   /** Returns true if something stops working at once. */
   public boolean isGrave() {
-    return kind != Kind.SPARE && kind != Kind.COPY;
+    return kind.compareTo(Kind.UNPROVEN) < 0;
   }
 
-  /**
-   * Returns the warning for a key whose fate depends on devices that say nothing of their locks.
-   */
-  public static Loss ofDoubt(String key, List<String> unknown) {
-    String phrase = "perhaps lose %s for good".formatted(KeyNames.of(key));
+  /** Returns the warning for a key that is not shown to survive. */
+  public static Loss of(Risk risk) {
+    String key = risk.key();
+    String phrase =
+        (risk.certain() ? "" : "perhaps ") + "lose %s for good".formatted(KeyNames.of(key));
+    String ring = key.equals(RingRecord.SWA) ? " The ring could never be changed again." : "";
     return new Loss(
-        Kind.DOUBT,
+        risk.certain() ? Kind.KEY : Kind.DOUBT,
         List.of(key),
         phrase,
-        "This will %s: it then depends on %s, where no locked share is known to open. To lose nothing, first cure what 'countersign status' finds."
-            .formatted(phrase, String.join(", ", unknown)));
-  }
-
-  static Loss ofKey(Kind kind, String key, String why) {
-    String phrase = "lose %s for good".formatted(KeyNames.of(key));
-    String ring = key.equals(RingRecord.SWA) ? " The ring could never be changed again." : "";
-    return new Loss(kind, List.of(key), phrase, "This will %s: %s.%s".formatted(phrase, why, ring));
+        "This will %s: %s.%s"
+            .formatted(
+                phrase,
+                risk.why(),
+                risk.certain()
+                    ? ring
+                    : " To lose nothing, first cure what 'countersign status' finds."));
   }
 }

@@ -29,6 +29,7 @@ final class Page {
   private final Set<String> warnings = new LinkedHashSet<>();
   private final List<Runnable> details = new ArrayList<>();
   private Optional<Headline> headline = Optional.empty();
+  private String lead = "";
   private boolean cut;
 
   Page(boolean full) {
@@ -39,8 +40,13 @@ final class Page {
     return full;
   }
 
+  /** Sets the words with which any headline begins. */
+  void leadWith(String words) {
+    lead = words;
+  }
+
   void headline(String kind, String sentence) {
-    headline = Optional.of(new Headline(kind, sentence));
+    headline = Optional.of(new Headline(kind, lead + sentence));
   }
 
   void markCut() {

@@ -159,7 +159,7 @@ class ConfigurationDiffTest {
   }
 
   @Test
-  void aResharingSaysWhatIsDestroyedAndWhichBackupsBecomeStale() {
+  void aResharingSaysWhatStaysAndWhichBackupsBecomeStale() {
     Ring ring = MADE.freshRing();
     new TestPeople(MADE).take(ring, backUp(ring, RingChange.of(ring), "device-1"));
 
@@ -168,7 +168,7 @@ class ConfigurationDiffTest {
         .contains(
             "approvals at device-2: 2 of agent-2-1, agent-2-2, agent-2-3",
             "with no further approval",
-            "family mult are destroyed for good",
+            "the public key and its signatures stay the same",
             "become stale, so make new ones afterwards: backup b-device-1 of device-1");
   }
 

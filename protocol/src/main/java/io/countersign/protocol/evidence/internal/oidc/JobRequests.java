@@ -92,7 +92,8 @@ public final class JobRequests {
         start,
         start + r.notAfter() - r.notBefore(),
         nonce,
-        r.note());
+        r.note(),
+        r.loseKeys());
   }
 
   public static SignedRequest sign(SigningRequest request, JobCredential job, Jws.Signer key) {

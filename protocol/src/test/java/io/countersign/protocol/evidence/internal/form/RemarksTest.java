@@ -60,8 +60,16 @@ class RemarksTest {
       assertThat(request.withNote("other").loseKeys()).isEqualTo("main,ca");
       assertThat(Json.write(request)).asString(UTF_8).isEqualTo(admin(3, fields));
     }
-    for (String json : List.of(admin(1, keys), admin(2, ",\"note\":\"why\"" + keys), admin(3, ""), admin(3, ",\"note\":\"why\""),
-        admin(3, ",\"note\":\"\"" + keys), admin(1, ",\"loseKeys\":\"\""), admin(3, ",\"loseKeys\":\"main,\""), version(3, keys))) {
+    for (String json :
+        List.of(
+            admin(1, keys),
+            admin(2, ",\"note\":\"why\"" + keys),
+            admin(3, ""),
+            admin(3, ",\"note\":\"why\""),
+            admin(3, ",\"note\":\"\"" + keys),
+            admin(1, ",\"loseKeys\":\"\""),
+            admin(3, ",\"loseKeys\":\"main,\""),
+            version(3, keys))) {
       assertThatThrownBy(() -> read(json), json).isInstanceOf(EvidenceException.class);
     }
   }

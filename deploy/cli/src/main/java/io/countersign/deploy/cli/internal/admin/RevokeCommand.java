@@ -4,12 +4,9 @@ import io.countersign.admin.internal.policy.MemberRights;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign member revoke}: revokes a party or an approver. */
@@ -30,15 +27,8 @@ final class RevokeCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "The node, requester or approver to revoke.")
   private String name = "";
 
-  @Option(
-      names = "--lose-key",
-      paramLabel = "KEY",
-      split = ",",
-      description = "Revoke although this key can then never sign again.")
-  private List<String> lost = new ArrayList<>();
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    return admin.run(options, updater -> MemberRights.revoke(updater.losing(lost), name));
+    return admin.run(options, updater -> MemberRights.revoke(updater, name));
   }
 }

@@ -1,8 +1,10 @@
 package io.countersign.deploy.cli.internal.agent;
 
 import io.countersign.admin.internal.agent.Account;
+import io.countersign.admin.internal.agent.CardRemoval;
 import io.countersign.admin.internal.agent.ConsoleNodes;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.LoseKeyOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -67,12 +69,13 @@ public final class AgentCommands {
         "It also ends their open invitations. It changes no record: use 'countersign member"
             + " revoke' for that, which erases the account too.",
         "Example: countersign member account erase uma",
-        "Exit codes: 0 erased; 1 usage or local error."
+        "Exit codes: 0 erased; 1 usage or local error; 3 a key would be lost."
       },
       mixinStandardHelpOptions = true)
   static final class EraseCommand implements Callable<Integer> {
     @Mixin private RingOptions options = new RingOptions();
     @Mixin private Confirmation confirmation = new Confirmation();
+    @Mixin private LoseKeyOption lost = new LoseKeyOption();
 
     @Parameters(paramLabel = "NAME", description = "The person's name.")
     private String name = "";
@@ -81,10 +84,13 @@ public final class AgentCommands {
     private Optional<String> node = Optional.empty();
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
       List<ConsoleNodes.Node> nodes = new ConsoleNodes(options.parties()).serving(node);
       confirmation.require(
-          List.of("The stored key of " + name + " will be erased. Only earlier backups keep it."),
+          new CardRemoval(options.parties(), name, lost.keys())
+              .consequences(
+                  nodes.stream().map(ConsoleNodes.Node::name).toList(),
+                  "The stored key of " + name + " will be erased. Only earlier backups keep it."),
           options.isNonInteractive());
       List<ConsoleNodes.Node> erased = nodes.stream().filter(at -> at.store().erase(name)).toList();
       if (erased.isEmpty()) {

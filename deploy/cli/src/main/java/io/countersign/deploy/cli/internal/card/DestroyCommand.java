@@ -1,11 +1,13 @@
 package io.countersign.deploy.cli.internal.card;
 
+import io.countersign.admin.internal.agent.CardRemoval;
 import io.countersign.admin.internal.card.HeldCopies;
 import io.countersign.admin.internal.host.HeldKeyNodes;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.LoseKeyOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -28,18 +30,20 @@ import picocli.CommandLine.Parameters;
       "Run it on the node's machine; the node need not run. It destroys the copies on this machine,"
           + " and names the others. A record that revokes or replaces the card destroys them all.",
       "Example: countersign card destroy ada",
-      "Exit codes: 0 no copy is left; 1 usage or local error; 2 other machines may have copies."
+      "Exit codes: 0 no copy is left; 1 usage or local error; 2 other machines may have copies;"
+          + " 3 a key would be lost."
     },
     mixinStandardHelpOptions = true)
 final class DestroyCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private Confirmation confirmation = new Confirmation();
+  @Mixin private LoseKeyOption lost = new LoseKeyOption();
 
   @Parameters(paramLabel = "NAME", description = "The approver's name.")
   private String name = "";
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     Name.require("agent", name);
     RingHome.requireOwn(options.home());
     List<HeldKeyNodes.Node> here =
@@ -52,9 +56,11 @@ final class DestroyCommand implements Callable<Integer> {
               .formatted(options.ring(), name));
     }
     confirmation.require(
-        List.of(
-            "This destroys the held key of %s for ever. They will need a new card, which the other approvers must approve without them."
-                .formatted(name)),
+        new CardRemoval(options.parties(), name, lost.keys())
+            .consequences(
+                here.stream().map(HeldKeyNodes.Node::name).toList(),
+                "This destroys the held key of %s for ever. They will need a new card, which the other approvers must approve without them."
+                    .formatted(name)),
         options.isNonInteractive());
     List<String> destroyed = new ArrayList<>();
     for (HeldKeyNodes.Node node : here) {

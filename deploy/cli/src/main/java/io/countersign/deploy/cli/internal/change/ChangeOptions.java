@@ -19,6 +19,7 @@ public final class ChangeOptions {
 
   @Mixin private ChangeTerms terms = new ChangeTerms();
   @Mixin private ProposerOptions who = new ProposerOptions();
+  @Mixin private LoseKeyOption lost = new LoseKeyOption();
 
   /** Returns options for a step of another command. */
   public static ChangeOptions waiting(Duration wait) {
@@ -43,7 +44,8 @@ public final class ChangeOptions {
   /** Opens the ring for a change that reports to the terminal. */
   public RingUpdater open(RingOptions options) throws IOException, InterruptedException {
     return RingUpdater.open(
-        folder(options), settings(options), confirmation().listener(options.isNonInteractive()));
+            folder(options), settings(options), confirmation().listener(options.isNonInteractive()))
+        .losing(lost.keys());
   }
 
   /** Opens the ring, runs an operation, prints its result and returns the exit code. */

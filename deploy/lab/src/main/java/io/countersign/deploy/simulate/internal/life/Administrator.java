@@ -1,10 +1,11 @@
 package io.countersign.deploy.simulate.internal.life;
 
 import io.countersign.admin.AdminException;
-import io.countersign.admin.internal.change.LockChanges;
+import io.countersign.admin.internal.change.LossCheck;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.survival.Signs;
 import io.countersign.deploy.review.internal.Loss;
 import io.countersign.deploy.simulate.internal.reshare.ReshareScenario;
 import io.countersign.deploy.simulate.internal.site.Calls;
@@ -102,8 +103,8 @@ final class Administrator {
           StatusView status = requester.status().orElseThrow(Administrator::unreachable);
           RingChange change = RingChange.of(ring).revoke(name);
           for (Loss loss :
-              LockChanges.losses(
-                  ring, change.configuration(world.now()), locks, status.devices(), losing)) {
+              LossCheck.of(
+                  ring, change.configuration(world.now()), Signs.of(status, locks), losing)) {
             world.trace().say("administrator", "is told: " + loss.phrase());
             if (loss.losesKey() || loss.kind() == Loss.Kind.DOUBT) {
               forfeited.addAll(loss.keys());

@@ -2,11 +2,13 @@ package io.countersign.deploy.review.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.testing.TestPeople;
@@ -19,12 +21,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class LossesTest {
+class CostsTest {
   private final TestRing made = TestRing.of(2, 3);
   private final Ring ring = made.freshRing();
   private final TestPeople people = new TestPeople(made);
 
-  LossesTest() {
+  CostsTest() {
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
   }
 
@@ -54,7 +56,7 @@ class LossesTest {
     assertThat(losses(change().revoke("cy"))).noneMatch(Loss::losesKey);
 
     needAllThree(true);
-    assertThat(losses(change().revoke("cy")).get(0).kind()).isEqualTo(Loss.Kind.OWNERS);
+    assertThat(losses(change().revoke("cy")).get(0).kind()).isEqualTo(Loss.Kind.KEY);
   }
 
   @Test
@@ -69,7 +71,7 @@ class LossesTest {
                     ring.configuration(), ring.key("main").orElseThrow().record())));
     new TestResharing(made).commit(ring, "main");
 
-    assertThat(losses(change().revoke("device-3")).get(0).kind()).isEqualTo(Loss.Kind.DEVICES);
+    assertThat(losses(change().revoke("device-3")).get(0).kind()).isEqualTo(Loss.Kind.KEY);
     assertThat(headline(change().revoke("device-3")))
         .startsWith("lose key main for good; revoke device-3");
   }
@@ -79,7 +81,7 @@ class LossesTest {
     assertThat(texts(change().deleteKey("main")))
         .singleElement()
         .asString()
-        .contains("permanently");
+        .contains("permanently", "certificates can never be revoked");
     assertThat(headline(change().deleteKey("main"))).isEqualTo("delete key main for good");
   }
 
@@ -91,7 +93,7 @@ class LossesTest {
     assertThat(headline(change().refresh("main").refresh("swa")))
         .isEqualTo("refresh the shares of key main and the admin key swa; this needs new backups");
     assertThat(texts(change().revoke("bo")))
-        .anyMatch(text -> text.contains("no backup of device-1"));
+        .anyMatch(text -> text.contains("the backup of device-1"));
     assertThat(texts(change().revoke("cy"))).noneMatch(text -> text.contains("backup"));
   }
 
@@ -107,7 +109,7 @@ class LossesTest {
         people.add(change().revoke("cy"), "dee", List.of("device-1", "device-2", "device-3")));
 
     assertThat(texts(change().revoke("bo")))
-        .anyMatch(text -> text.contains("no standby of device-1"));
+        .anyMatch(text -> text.contains("the standby of device-1"));
   }
 
   @Test
@@ -128,6 +130,22 @@ class LossesTest {
     assertThat(String.join("", review(takeover).lines())).doesNotContain("sign alone");
     assertThat(headline(people.add(takeover, "eve", List.of("device-1"))))
         .contains("add approver eve");
+  }
+
+  @Test
+  void anAcceptedLossLeadsTheHeadlineWithOrWithoutTheContent() {
+    byte[] bytes = TestPeople.draft(ring, change().revoke("cy")).octets();
+    SigningRequest plain = made.adminRequest(bytes, Instant.now()).request();
+
+    for (SigningRequest request :
+        List.of(
+            plain.withLoseKeys("main"),
+            plain.withNote(AcceptedLoss.inNote("main", "Stolen")),
+            plain.withLoseKeys("main").withNote(AcceptedLoss.inNote("other", "")))) {
+      assertThat(Headline.of(request).sentence()).startsWith("accept losing key main for good; ");
+      assertThat(Headline.of(request, Review.of(ring, request, Octets.of(bytes), false)).sentence())
+          .startsWith("accept losing key main for good; revoke cy");
+    }
   }
 
   private void needAllThree(boolean ownerConsent) {
@@ -157,7 +175,7 @@ class LossesTest {
   }
 
   private List<Loss> losses(RingChange change) {
-    return Losses.of(ring, change.configuration(Instant.now()));
+    return Costs.of(ring, change.configuration(Instant.now()));
   }
 
   private List<String> texts(RingChange change) {

@@ -1,6 +1,10 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.coordinator.internal.survival.Risk;
+import io.countersign.coordinator.internal.survival.Signs;
+import io.countersign.coordinator.internal.survival.Survival;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -13,18 +17,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Works out all that a change makes worse. Requesters and approvers each do so for themselves. */
-public final class Losses {
-  private Losses() {}
+/** The warnings that go with a change. They decide nothing: {@link Survival} does. */
+public final class Costs {
+  private Costs() {}
 
   /**
    * The reserves of a key.
    *
-   * @param devices those in force, less the threshold
-   * @param staffed those that have the approvers for their quorum, less the threshold
+   * @param staffed the devices that have the approvers for their quorum, less the threshold
    * @param needsOne true if the key would stop without some one approver
    */
-  private record Reserves(int devices, int staffed, boolean needsOne) {
+  private record Reserves(int staffed, boolean needsOne) {
     static Reserves of(Configuration content, String name) {
       KeyRecord key = content.key(name).orElseThrow();
       Roster roster = Roster.of(content);
@@ -42,17 +45,18 @@ public final class Losses {
         }
       }
       int most = dependent.values().stream().max(Integer::compare).orElse(0);
-      return new Reserves(devices.size() - key.threshold(), staffed, most > staffed);
+      return new Reserves(staffed, most > staffed);
     }
   }
 
   /** Judges by the records alone. */
   public static List<Loss> of(Ring ring, Configuration after) {
-    return of(ring, after, LockLoss.between(ring.configuration(), after));
+    return of(ring, after, Signs.NONE);
   }
 
-  /** Returns the losses, gravest first. */
-  public static List<Loss> of(Ring ring, Configuration after, List<LockLoss> locks) {
+  /** Returns the known losses, gravest first. */
+  public static List<Loss> of(Ring ring, Configuration after, Signs signs) {
+    List<Risk> risks = Survival.risks(ring, after, signs);
     Configuration before = ring.configuration();
     List<Loss> losses = deletions(ring, after);
     Configuration was = Resharings.done(before);
@@ -64,8 +68,13 @@ public final class Losses {
       if (before.key(name).isEmpty()) {
         continue;
       }
-      Optional<LockLoss> lock = locks.stream().filter(one -> one.key().equals(name)).findAny();
-      Optional<Loss> grave = grave(ring, after, name, lock);
+      Optional<Loss> grave =
+          risks.stream()
+              .filter(risk -> risk.certain() && risk.key().equals(name))
+              .findAny()
+              .map(Loss::of)
+              .or(() -> stop(before, after, name))
+              .or(() -> stranded(name, Survival.stranded(ring, after, name, signs)));
       if (grave.isPresent()) {
         losses.add(grave.get());
         continue;
@@ -96,29 +105,40 @@ public final class Losses {
                 Loss.Kind.DELETION,
                 List.of(name),
                 "delete key %s for good".formatted(name),
-                "This deletes key %s of ring %s permanently: its devices destroy their shares, and it can never sign again."
-                    .formatted(name, ring.name())));
+                "This deletes key %s of ring %s permanently: its devices destroy their shares, and it can never sign again.%s"
+                    .formatted(name, ring.name(), certificates(entry.metadata()))));
       }
     }
     return losses;
   }
 
-  private static Optional<Loss> grave(
-      Ring ring, Configuration after, String key, Optional<LockLoss> lock) {
-    Reserves had = Reserves.of(ring.configuration(), key);
-    Reserves has = Reserves.of(after, key);
-    if (had.devices() >= 0 && has.devices() < 0) {
-      return Optional.of(
-          Loss.ofKey(
-              Loss.Kind.DEVICES, key, "too few of its devices remain to sign or to reshare"));
+  private static String certificates(KeyRecord key) {
+    if (key.signsAnything()) {
+      return " If it is a CA, its certificates can never be revoked afterwards.";
     }
-    if (lock.filter(LockLoss::losesKey).isPresent() || had.staffed() < 0 || has.staffed() >= 0) {
-      return lock.map(LockLoss::loss);
+    return key.purposes().contains(ContentKind.X509.purpose())
+        ? " Its certificates can never be revoked afterwards: first revoke them and publish a last CRL."
+        : "";
+  }
+
+  private static Optional<Loss> stranded(String key, List<String> devices) {
+    if (devices.isEmpty()) {
+      return Optional.empty();
     }
-    if (ring.settings(key).ownerConsent()) {
-      return Optional.of(
-          Loss.ofKey(
-              Loss.Kind.OWNERS, key, "too few of its approvers remain to consent to new ones"));
+    String phrase =
+        "lose the share of %s at %s".formatted(KeyNames.of(key), String.join(", ", devices));
+    return Optional.of(
+        new Loss(
+            Loss.Kind.SHARE,
+            List.of(key),
+            phrase,
+            "This will %s: too few of its lock's cards stay in force. 'countersign device replace' restores the key's margin."
+                .formatted(phrase)));
+  }
+
+  private static Optional<Loss> stop(Configuration before, Configuration after, String key) {
+    if (Reserves.of(before, key).staffed() < 0 || Reserves.of(after, key).staffed() >= 0) {
+      return Optional.empty();
     }
     String phrase = "stop %s from signing".formatted(KeyNames.of(key));
     return Optional.of(

@@ -1,0 +1,98 @@
+package io.countersign.coordinator.internal.survival;
+
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Delegations;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.access.Roster;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One key's devices in a configuration, and the cards in force at each. */
+final class Seats {
+  private final Configuration content;
+  private final KeyRecord key;
+  private final Roster roster;
+  private final List<String> devices;
+  private final List<RingRecord.AgentEntry> able;
+  private final Map<String, String> userKeys = new HashMap<>();
+
+  Seats(Configuration content, String name) {
+    this.content = content;
+    this.key = content.key(name).orElseThrow();
+    this.roster = Roster.of(content);
+    this.devices = roster.devices(key);
+    this.able = roster.able(name);
+    Set<String> nodes =
+        roster.parties(Role.AGENTS).stream()
+            .map(RingRecord.PartyEntry::name)
+            .collect(Collectors.toSet());
+    for (RingRecord.AgentEntry agent : content.record().agents()) {
+      // A card goes with the last node that holds or serves it.
+      List<String> keepers = content.policy().delegations().trustedBy(agent.name());
+      if (!agent.revoked() && (keepers.isEmpty() || keepers.stream().anyMatch(nodes::contains))) {
+        userKeys.put(agent.name(), agent.userKey());
+      }
+    }
+  }
+
+  List<String> devices() {
+    return devices;
+  }
+
+  int threshold() {
+    return key.threshold();
+  }
+
+  int quorum(String device) {
+    return content.quorum(key, device);
+  }
+
+  boolean isLocked() {
+    return content.policy().custody().isLocked(key.name());
+  }
+
+  List<String> approvers(String device) {
+    return able.stream()
+        .filter(agent -> agent.device().equals(device))
+        .map(RingRecord.AgentEntry::name)
+        .filter(userKeys::containsKey)
+        .toList();
+  }
+
+  /** Returns the public key of an approver's card; empty if none is in force. */
+  String card(String name) {
+    return userKeys.getOrDefault(name, "");
+  }
+
+  /** Returns the public keys of a device's approvers, and of the holders of its roles. */
+  Set<String> cards(String device) {
+    List<String> names = approvers(device);
+    return Stream.concat(names.stream(), people(names)).map(this::card).collect(Collectors.toSet());
+  }
+
+  /** Returns the approvers, with each role replaced by its holders. */
+  Stream<String> people(List<String> approvers) {
+    return approvers.stream()
+        .flatMap(name -> role(name).map(Delegations.Role::holders).orElse(List.of(name)).stream())
+        .filter(userKeys::containsKey);
+  }
+
+  /** Returns how many of the approvers count together, if only some cards can be used. */
+  int count(List<String> approvers, Predicate<String> usable) {
+    return roster.distinct(
+        approvers.stream().filter(name -> role(name).isPresent() || usable.test(name)).toList(),
+        holder -> userKeys.containsKey(holder.name()) && usable.test(holder.name()));
+  }
+
+  private Optional<Delegations.Role> role(String name) {
+    return content.policy().delegations().role(name);
+  }
+}

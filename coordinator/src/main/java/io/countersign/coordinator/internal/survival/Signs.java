@@ -1,0 +1,115 @@
+package io.countersign.coordinator.internal.survival;
+
+import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.health.Health;
+import io.countersign.coordinator.internal.health.LockReports;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.wire.DeviceProtocol;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The evidence that shares and cards exist.
+ *
+ * @param devices the reports of those that answer now, under the current record
+ * @param cards by the approver's name
+ */
+public record Signs(Map<String, Report> devices, LocksView locks, Function<String, Sign> cards) {
+  /** The evidence of someone who has only the records. */
+  public static final Signs NONE =
+      new Signs(Map.of(), new LocksView(List.of()), name -> Sign.UNKNOWN);
+
+  /** What is known of one share or card. */
+  public enum Sign {
+    GONE,
+    UNKNOWN,
+    SHOWN;
+
+    boolean isAtLeast(Sign other) {
+      return compareTo(other) >= 0;
+    }
+  }
+
+  /**
+   * A device's statement about its shares.
+   *
+   * @param shares each as {@code key/family}
+   */
+  public record Report(List<String> shares, List<String> alarms) {}
+
+  /** Returns what the coordinator knows of the devices. */
+  public static Signs of(Ring ring, Health health) {
+    Map<String, Report> devices = new HashMap<>();
+    health
+        .devices()
+        .forEach(
+            (name, device) -> {
+              DeviceProtocol.DeviceState state = device.state();
+              if (device.reachable() && !device.late() && state.ringHash().equals(ring.hash())) {
+                devices.put(
+                    name,
+                    new Report(
+                        state.keys(),
+                        state.alarms().stream().map(DeviceProtocol.AlarmCount::event).toList()));
+              }
+            });
+    return new Signs(devices, LockReports.view(ring, health), NONE.cards);
+  }
+
+  /** Returns what the coordinator tells a client of the devices and machines. */
+  public static Signs of(StatusView status, LocksView locks) {
+    Map<String, Report> devices = new HashMap<>();
+    for (StatusView.DeviceView device : status.devices()) {
+      if (Set.of("up", "no-shares").contains(device.state())) {
+        devices.put(
+            device.name(),
+            new Report(
+                device.keys(), device.alarms().stream().map(StatusView.AlarmView::event).toList()));
+      }
+    }
+    Set<String> machines =
+        status.agents().stream()
+            .filter(agent -> !agent.node().isEmpty() && agent.state().equals("up"))
+            .map(StatusView.AgentView::name)
+            .collect(Collectors.toSet());
+    return new Signs(devices, locks, NONE.cards).with(machines::contains, Sign.SHOWN);
+  }
+
+  /** Returns a copy with a sign for those of some cards that had none. */
+  public Signs with(Predicate<String> names, Sign sign) {
+    return new Signs(
+        devices,
+        locks,
+        name -> {
+          Sign known = cards.apply(name);
+          return known == Sign.UNKNOWN && names.test(name) ? sign : known;
+        });
+  }
+
+  Sign share(String key, String device) {
+    Report report = devices.get(device);
+    if (report == null) {
+      return Sign.UNKNOWN;
+    }
+    if (report.shares().stream().anyMatch(share -> share.startsWith(key + "/"))) {
+      return Sign.SHOWN;
+    }
+    return report.alarms().contains(DeviceCondition.SHARE_MISSING.label())
+        ? Sign.GONE
+        : Sign.UNKNOWN;
+  }
+
+  Optional<LocksView.Share> lock(String key, String device) {
+    return locks.shares().stream()
+        .filter(one -> one.key().equals(key) && one.device().equals(device) && one.need() > 0)
+        .findAny();
+  }
+}

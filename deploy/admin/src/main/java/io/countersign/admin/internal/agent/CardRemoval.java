@@ -1,0 +1,125 @@
+package io.countersign.admin.internal.agent;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.change.LossCheck;
+import io.countersign.admin.internal.host.HeldKeyNodes;
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.agent.internal.held.HeldAnswer;
+import io.countersign.agent.internal.held.HeldFolder;
+import io.countersign.coordinator.internal.survival.Risk;
+import io.countersign.coordinator.internal.survival.Signs;
+import io.countersign.coordinator.internal.survival.Survival;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.client.internal.HeldState;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.review.internal.Loss;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Delegations;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The check before a node's operator destroys a card. That takes no record, so nothing can wait for
+ * proof: a known loss is refused, and an unproven survival is a warning.
+ *
+ * @param losing the keys that may be lost
+ */
+public record CardRemoval(RingHome here, String name, Collection<String> losing) {
+  /**
+   * Returns the warnings for erasing the card at these nodes, followed by the act itself.
+   *
+   * @throws AdminException if a key would be lost that is not named
+   */
+  public List<String> consequences(List<String> nodes, String act)
+      throws IOException, InterruptedException {
+    if (nodes.isEmpty()) {
+      return List.of(act);
+    }
+    ConsoleNodes local = new ConsoleNodes(here);
+    Ring ring = local.named(nodes.get(0)).ring();
+    Set<String> missing = missingHere(ring, local);
+    if (missing.contains(name) || !isLastCopy(ring, nodes)) {
+      return List.of(act);
+    }
+    Configuration after = without(ring);
+    List<Risk> risks =
+        Survival.risks(ring, after, signs(ring, after).with(missing::contains, Signs.Sign.GONE));
+    LossCheck.requireAccepted(risks, losing);
+    List<String> lines = new ArrayList<>();
+    risks.stream()
+        .filter(risk -> risk.certain() || risk.cards().isEmpty())
+        .forEach(risk -> lines.add(Loss.of(risk).text()));
+    LossCheck.unproven(risks).ifPresent(warning -> lines.add(warning.text()));
+    lines.add(act);
+    return lines;
+  }
+
+  private boolean isLastCopy(Ring ring, List<String> nodes) {
+    return ring.policy().delegations().trustedBy(name).stream().anyMatch(nodes::contains)
+        && HeldState.nodesOf(ring, name).stream()
+            .filter(at -> !nodes.contains(at.node()))
+            .noneMatch(
+                at -> HeldState.of(at, ring.agent(name).orElseThrow().serial()).is(HeldAnswer.OK));
+  }
+
+  /** Returns the people whose keys should be on this machine only, and are not. */
+  private Set<String> missingHere(Ring ring, ConsoleNodes local) throws IOException {
+    Set<String> present = new HashSet<>();
+    Set<String> nodes = new HashSet<>();
+    for (HeldKeyNodes.Node node : new HeldKeyNodes(here).all()) {
+      nodes.add(node.name());
+      node.service()
+          .ifPresent(
+              held -> new HeldFolder(held.folder()).list().forEach(key -> present.add(key.name())));
+    }
+    local
+        .serving(Optional.empty())
+        .forEach(node -> node.store().list().forEach(account -> present.add(account.name())));
+    Delegations kept = ring.policy().delegations();
+    return ring.record().cards().keySet().stream()
+        .filter(
+            card ->
+                !present.contains(card)
+                    && !kept.trustedBy(card).isEmpty()
+                    && nodes.containsAll(kept.trustedBy(card)))
+        .collect(Collectors.toSet());
+  }
+
+  /** A node's machine need not have a requester, and the coordinator may be down. */
+  private Signs signs(Ring ring, Configuration after) throws InterruptedException {
+    try (Session session = Session.open(here.existing())) {
+      return LossCheck.withHeldCards(
+          Signs.of(session.api().status(), session.api().locks()), ring, after);
+    } catch (AdminException | ApiException | ConfigException unavailable) {
+      return LossCheck.withHeldCards(Signs.NONE, ring, after);
+    }
+  }
+
+  /** The ring's rules might refuse this configuration, so it is not made as a change. */
+  private Configuration without(Ring ring) {
+    RingRecord now = ring.record();
+    return new Configuration(
+        new RingRecord(
+            now.v(),
+            now.ring(),
+            now.sequence(),
+            now.previous(),
+            now.issued(),
+            now.parties(),
+            now.agents().stream()
+                .map(agent -> agent.name().equals(name) ? agent.revokedNow() : agent)
+                .toList(),
+            now.keys(),
+            now.guards()),
+        ring.policy());
+  }
+}
