@@ -1,7 +1,10 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.ring.NodeHost;
 import io.countersign.admin.internal.ring.RingStatus;
+import io.countersign.admin.internal.session.Proposer;
+import io.countersign.admin.internal.session.RequesterFiles;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Finding;
@@ -9,14 +12,18 @@ import io.countersign.coordinator.internal.assessment.PartyState;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.PlainArguments;
 import io.countersign.deploy.cli.internal.options.PlainCommand;
+import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.internal.SharedProcess;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,6 +39,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class StatusCommand implements PlainCommand {
   @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ProposerOptions who = new ProposerOptions();
 
   @Option(names = "--all", description = "Show each device, approver, lock, copy and request.")
   private boolean all;
@@ -40,12 +48,29 @@ public final class StatusCommand implements PlainCommand {
   public void take(PlainArguments arguments) {
     all = arguments.flag("--all");
     options.take(arguments);
+    who.takeEnvironment();
   }
 
   @Override
-  public Integer call() throws InterruptedException {
-    RingFolder folder = NodeHost.requireRequester(options.existing());
-    try (Session session = Session.open(folder)) {
+  public Integer call() throws IOException, InterruptedException {
+    Optional<Proposer> person = who.proposer(options);
+    if (person.isPresent()) {
+      return show(person.get().folder());
+    }
+    try {
+      return show(NodeHost.requireRequester(options.existing()));
+    } catch (AdminException | ConfigException e) {
+      return unanswered(e, lostRequester().orElseThrow(() -> e));
+    }
+  }
+
+  private Optional<Assessment> lostRequester() throws InterruptedException {
+    return RequesterFiles.finding(options.folder())
+        .map(lost -> new Assessment(List.of(), List.of(lost)));
+  }
+
+  private int show(RingFolder folder) throws IOException, InterruptedException {
+    try (Session session = who.open(options, Console::say)) {
       RingStatus found;
       try {
         found = RingStatus.read(session, folder, Console::say);
@@ -53,7 +78,8 @@ public final class StatusCommand implements PlainCommand {
         if (!e.code().equals("unreachable")) {
           throw e;
         }
-        return unanswered(e, Assessment.unanswered(session.ring()));
+        Optional<Assessment> own = session.isByCard() ? Optional.empty() : lostRequester();
+        return unanswered(e, own.orElseGet(() -> Assessment.unanswered(session.ring())));
       }
       if (options.json()) {
         Console.json(found.json());
@@ -70,7 +96,7 @@ public final class StatusCommand implements PlainCommand {
     return ExitCode.DONE.code();
   }
 
-  private int unanswered(ApiException failure, Assessment known) {
+  private int unanswered(RuntimeException failure, Assessment known) {
     int exit = FailureHandler.end(failure);
     known.findings().forEach(one -> FindingText.lines(one).forEach(Console::say));
     if (options.json()) {
