@@ -1,6 +1,7 @@
 package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.ring.LocalFindings;
+import io.countersign.admin.internal.session.RequesterFiles;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
@@ -47,7 +48,9 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
             Diagnoses.group("this host", parts), joined(hosted, LocalFindings.of(ring)), hosted);
       }
       parts.add(missing(ring));
-      return new Examination(Diagnoses.group(name, parts), LocalFindings.of(ring), List.of());
+      List<Finding> found =
+          joined(RequesterFiles.finding(ring).stream().toList(), LocalFindings.of(ring));
+      return new Examination(Diagnoses.group(name, parts), found, List.of());
     }
     RequesterCheck requester = RequesterCheck.of(ring, clock);
     List<Finding> findings = requester.assessment().with(LocalFindings.of(ring)).findings();

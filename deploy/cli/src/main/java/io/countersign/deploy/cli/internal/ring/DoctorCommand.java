@@ -2,17 +2,21 @@ package io.countersign.deploy.cli.internal.ring;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.session.Proposer;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.deploy.doctor.internal.CardCheck;
 import io.countersign.deploy.doctor.internal.Examination;
 import io.countersign.protocol.evidence.Json;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,7 +28,7 @@ import picocli.CommandLine.Option;
     description = {
       "Diagnose a ring and suggest fixes.",
       "The command checks the nodes on this machine, running or not, and the ring's"
-          + " answers. It changes nothing.",
+          + " answers. It changes nothing. With --card it checks that card instead.",
       "On a site's host, 'sudo countersign doctor' also judges the systemd units.",
       "Exit codes: 0 no problems; 1 a problem on this machine; 2 problems only on other"
           + " machines."
@@ -32,6 +36,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ProposerOptions who = new ProposerOptions();
 
   @Option(names = "--all", description = "Also show the checks that passed.")
   private boolean all;
@@ -39,8 +44,12 @@ public final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     RingHome.requireOwn(options.home()); // The checks load libraries that a node.conf names.
+    Optional<Proposer> person = who.proposer(options);
     options.defaultToOnlyRing();
-    Examination found = Examination.of(options.folder(), Clock.systemUTC());
+    Examination found =
+        person.isPresent()
+            ? new CardCheck(person.get(), who.card().named(), who.card().agent()).examine()
+            : Examination.of(options.folder(), Clock.systemUTC());
     Diagnosis whole = found.diagnosis();
     if (options.json()) {
       Console.json(
