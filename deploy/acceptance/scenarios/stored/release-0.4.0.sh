@@ -32,4 +32,13 @@ must with_lego new.shop.localhost run
 must openssl verify -CAfile "$nodes/../acme-root.pem" -untrusted lego/certificates/new.shop.localhost.{issuer.crt,crt}
 says 1 rejectedIdentifier with_lego other.localhost run
 end_nodes acme
+
+# The ring moves to the latest records only when asked.
+says 0 'writes records of version 4' cs ring formats
+says 0 'upgrade the ring for good' cs ring upgrade --wait "$limit"
+says 0 'nothing needed changing' cs ring upgrade
+says 0 'upgrade the ring for good' cs ring history
+must cs key refresh main --upgrade-records --wait "$limit"
+says 0 'writes records of version 5' cs ring formats
+signs
 stop_ring
