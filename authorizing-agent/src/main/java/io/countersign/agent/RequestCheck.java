@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.quorum.ApprovalV2;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import io.countersign.protocol.evidence.internal.request.Batch;
@@ -278,7 +279,7 @@ final class RequestCheck {
 
   /** Returns true if the ring's approvals are of version 2. */
   boolean isVersion2() {
-    return ring.formatVersion() >= AccessPolicy.RECORD_VERSION;
+    return Feature.POLICY.in(ring.formatVersion());
   }
 
   /**

@@ -2,7 +2,6 @@ package io.countersign.coordinator;
 
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.request.Decisions;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -11,6 +10,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
@@ -57,7 +57,7 @@ public final class Admission {
     }
     requireUnlockable(request.request(), content, ring);
     if (UnwrapDocument.isRequested(request.request())
-        && ring.formatVersion() < AccessPolicy.RECORD_VERSION) {
+        && !Feature.CUSTODY.in(ring.formatVersion())) {
       throw new EvidenceException(
           "request:purpose",
           "unwrapping needs records of version 3, which any change of members or policy brings");
@@ -78,7 +78,7 @@ public final class Admission {
     if (UnlockDocument.isRequested(request)) {
       UnlockDocument document = UnlockDocument.read(request, content.orElse(null));
       Ring.KeySet key = ring.key(request.key()).orElseThrow();
-      if (ring.formatVersion() < AccessPolicy.RECORD_VERSION
+      if (!Feature.CUSTODY.in(ring.formatVersion())
           || !document.ring().equals(ring.genesis().hex())
           || !document.devices().stream().allMatch(device -> key.indexOf(device).isPresent())) {
         throw new EvidenceException(

@@ -6,8 +6,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.countersign.device.internal.ledger.ConfigCommitment;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.device.internal.reshare.Participant;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -162,7 +162,7 @@ final class ReshareRunner {
     Ring ring = setup.ring();
     boolean due =
         (ring.sequence() != cleaned
-                && ring.formatVersion() >= AccessPolicy.RECORD_VERSION
+                && Feature.CUSTODY.in(ring.formatVersion())
                 && setup.shares().folder().isPresent())
             || (holdsSecrets && !setup.gate().isOpen());
     if (due && cleaning.compareAndSet(false, true)) {

@@ -6,7 +6,6 @@ import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.MediaTypes;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
@@ -14,6 +13,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.policy.LargeContent;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class BodyReader {
   private int maxPerRequester() {
     boolean shared =
         ring.parties(Role.REQUESTER).size() > 1
-            || ring.formatVersion() >= AccessPolicy.RECORD_VERSION;
+            || Feature.CARD_CONNECTIONS.in(ring.formatVersion());
     return limits.bodies() - (shared ? limits.bodies() / PARTS : 0);
   }
 

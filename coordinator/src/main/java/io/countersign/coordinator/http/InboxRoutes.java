@@ -19,13 +19,13 @@ import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.history.HistoryPager.Sight;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.change.Renewal;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.time.Duration;
@@ -366,7 +366,7 @@ final class InboxRoutes {
   private CompletionStage<HttpResponse> shown(CoordinatorCommand.Found found, Caller caller) {
     InboxView view =
         new InboxView(found.view(), found.request().jws().text(), found.content().isPresent());
-    if (setup.ring().formatVersion() < AccessPolicy.RECORD_VERSION) {
+    if (!Feature.POLICY.in(setup.ring().formatVersion())) {
       return CompletableFuture.completedFuture(Routes.ok(view));
     }
     return asker

@@ -5,12 +5,12 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import io.countersign.coordinator.Admission;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.request.MandateEnd;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -82,9 +82,7 @@ final class MandateCalls {
   static Optional<EvidenceException> unreadable(Map<String, Integer> versions, Ring ring) {
     List<String> old =
         versions.entrySet().stream()
-            .filter(
-                node ->
-                    node.getValue() < AccessPolicy.RECORD_VERSION && !ring.revokes(node.getKey()))
+            .filter(node -> !Feature.MANDATES.in(node.getValue()) && !ring.revokes(node.getKey()))
             .map(Map.Entry::getKey)
             .sorted()
             .toList();

@@ -6,7 +6,7 @@ import io.countersign.protocol.evidence.Custody.Storage;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.CustodyEffects;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.manufacturer.ManufacturerChain;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.util.HashSet;
@@ -41,7 +41,8 @@ final class CustodyRules {
   static void check(RingView before, RingView next) {
     if (KeyEpochs.anyLater(before.record, next.record)) {
       require(
-          next.formatVersion < Versions.PROOFS || next.formatVersion == before.formatVersion,
+          !Feature.CONTINUITY_KEYS.in(next.formatVersion)
+              || next.formatVersion == before.formatVersion,
           "the commit of a resharing keeps the version of the record before it");
       AutomaticRecord.check(new Ring(before), next.configuration());
       return;

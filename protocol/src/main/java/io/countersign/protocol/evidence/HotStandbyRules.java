@@ -3,7 +3,7 @@ package io.countersign.protocol.evidence;
 import static io.countersign.protocol.evidence.RingSuccession.require;
 
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.manufacturer.ManufacturerChain;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
@@ -13,7 +13,8 @@ final class HotStandbyRules {
   private HotStandbyRules() {}
 
   static void checkNew(RingView ring, Custody.Copy copy) {
-    require(ring.formatVersion >= Versions.PROOFS, "a hot standby needs a record of version 4");
+    require(
+        Feature.HOT_STANDBYS.in(ring.formatVersion), "a hot standby needs a record of version 4");
     require(
         ring.hasRole(copy.party(), Role.DEVICE),
         "only a device has a hot standby, and " + copy.party() + " is not one");

@@ -2,7 +2,7 @@ package io.countersign.protocol.evidence;
 
 import static io.countersign.protocol.evidence.RingSuccession.require;
 
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ final class MembershipRules {
   static void checkEntries(RingRecord last, RingRecord next, int version) {
     for (RingRecord.PartyEntry device : gainingServer(last, next)) {
       require(
-          version >= Versions.PROOFS,
+          Feature.ADDED_SERVERS.in(version),
           "before records of version 4, a message server can only join together with its device");
       require(!device.revoked(), device.name() + " is revoked and gets no message server");
     }

@@ -1,7 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.form.CardSignature;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.manufacturer.ManufacturerChain;
 import io.countersign.protocol.evidence.internal.manufacturer.SecurityCertificate;
 import java.time.Instant;
@@ -45,7 +45,7 @@ final class ModelRules {
   /** Checks a record before it is signed. */
   static void checkProposal(RingView before, RingView next) {
     require(
-        next.formatVersion >= Versions.PROOFS || !needVersion4(before.policy, next.policy),
+        Feature.MODEL_TERMS.in(next.formatVersion) || !needVersion4(before.policy, next.policy),
         "security certificates and card signatures need a record of version 4");
     Instant at = Instant.ofEpochSecond(Math.min(next.record.issued(), SigningRequest.LAST_SECOND));
     for (AccessPolicy.Manufacturer maker : next.policy.manufacturers()) {

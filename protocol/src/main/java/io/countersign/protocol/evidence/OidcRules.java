@@ -2,7 +2,7 @@ package io.countersign.protocol.evidence;
 
 import static io.countersign.protocol.evidence.RingSuccession.require;
 
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.oidc.IssuerKeys;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,8 @@ final class OidcRules {
       if (identity != null) {
         Ring.Party party = ring.parties.get(one.name());
         require(
-            ring.formatVersion >= Versions.PROOFS, "an OIDC requester needs records of version 4");
+            Feature.OIDC_REQUESTERS.in(ring.formatVersion),
+            "an OIDC requester needs records of version 4");
         require(
             party != null && party.role() == Role.REQUESTER,
             "only a requester can have an OIDC identity");

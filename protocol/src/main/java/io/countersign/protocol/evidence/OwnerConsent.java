@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.ConsentVotes;
 import io.countersign.protocol.evidence.internal.change.AffectedKeys;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -86,9 +87,10 @@ public final class OwnerConsent {
       return List.of(); // A commit does only what its order says, and that had the consent.
     }
     List<OwnerConsent> needed = new ArrayList<>();
-    List<String> builds = version < Versions.PROOFS ? List.of() : Widening.builds(before, next);
+    List<String> builds =
+        Feature.VOTED_CONSENTS.in(version) ? Widening.builds(before, next) : List.of();
     Map<String, List<String>> cards =
-        version < Versions.PROOFS ? Map.of() : Widening.requestingCards(before, next);
+        Feature.CARD_REQUESTS.in(version) ? Widening.requestingCards(before, next) : Map.of();
     for (KeyRecord record :
         builds.isEmpty() && cards.isEmpty()
             ? AffectedKeys.of(before.configuration(), next)
@@ -113,7 +115,7 @@ public final class OwnerConsent {
   public static boolean widens(Ring ring, Configuration other) {
     RingView view = ring.view();
     return !Widening.builds(view, other).isEmpty()
-        || (view.formatVersion >= Versions.PROOFS
+        || (Feature.CARD_REQUESTS.in(view.formatVersion)
             && !Widening.requestingCards(view, other).isEmpty())
         || other.keyRecords().stream()
             .flatMap(key -> ring.key(key.name()).stream())
@@ -136,7 +138,7 @@ public final class OwnerConsent {
 
   private void requireGiven(RingView before, String hex, int version) {
     int length = KeyType.signatureBytes(key);
-    boolean voted = version >= Versions.PROOFS;
+    boolean voted = Feature.VOTED_CONSENTS.in(version);
     require(
         voted
             ? hex.length() > 2 * length && Hex.spells(hex, hex.length() / 2)

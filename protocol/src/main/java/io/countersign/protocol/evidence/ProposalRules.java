@@ -5,7 +5,7 @@ import static io.countersign.protocol.evidence.RingSuccession.require;
 import io.countersign.protocol.evidence.internal.access.LookAlikes;
 import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.access.SoleHolders;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
 import io.countersign.protocol.evidence.internal.manufacturer.ManufacturerChain;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -42,7 +42,7 @@ final class ProposalRules {
     require(alike.isEmpty(), alike.orElse(""));
     next.parties.values().forEach(party -> checkAddress(before, next, party));
     require(
-        next.formatVersion >= Versions.PROOFS || !LimitTerms.needVersion4(next.policy),
+        Feature.URL_AND_UPN_RULES.in(next.formatVersion) || !LimitTerms.needVersion4(next.policy),
         "a url: or upn: rule needs a record of version 4, because release 0.2.0 cannot read it");
     ModelRules.checkProposal(before, next);
     checkCardModels(before, next);

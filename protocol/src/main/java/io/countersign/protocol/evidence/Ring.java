@@ -4,6 +4,7 @@ import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentityVerifier;
 import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.change.Renewal;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.ed25519.Point;
 import io.countersign.protocol.thresholdrsa.BigEndian;
@@ -278,8 +279,7 @@ public final class Ring {
    */
   List<KeySet> requireNext(RingRecord record, Octets hash) {
     RingView now = view();
-    int version =
-        now.formatVersion < AccessPolicy.RECORD_VERSION ? RingRecord.VERSION : now.formatVersion;
+    int version = Feature.POLICY.in(now.formatVersion) ? now.formatVersion : RingRecord.VERSION;
     return RingSuccession.checkProposed(
         now, now.next(new Configuration(record, now.policy), hash, version));
   }

@@ -34,7 +34,7 @@ final class RingSuccession {
     checkVersion(before, version);
     require(next.issued() >= last.issued(), "it is dated before the current record");
     checkKeys(before, next.keys());
-    if (version < AccessPolicy.RECORD_VERSION) {
+    if (!Feature.POLICY.in(version)) {
       FixedMembershipRules.checkEntries(before, next);
     } else {
       MembershipRules.checkEntries(last, next, version);
@@ -63,7 +63,7 @@ final class RingSuccession {
   /** From version 3 on, rejects a return to an earlier version and its weaker rules. */
   static void checkVersion(RingView before, int version) {
     require(
-        version >= before.formatVersion || before.formatVersion < AccessPolicy.RECORD_VERSION,
+        version >= before.formatVersion || !Feature.POLICY.in(before.formatVersion),
         "it is of version %d, and this ring's records are of version %d"
             .formatted(version, before.formatVersion));
   }
@@ -79,7 +79,7 @@ final class RingSuccession {
             .subList(0, before.keys.size())
             .equals(List.copyOf(before.keys.keySet())),
         "it renames a key");
-    if (version < AccessPolicy.RECORD_VERSION) {
+    if (!Feature.POLICY.in(version)) {
       FixedMembershipRules.checkRights(before, next);
       checkUsable(next);
     } else {
@@ -166,7 +166,7 @@ final class RingSuccession {
           before.keys.containsKey(key.name()) || !key.record().purposes().contains(Purposes.ADMIN),
           "key " + key.name() + " has the purpose admin, which only the key swa can have");
     }
-    if (next.formatVersion >= AccessPolicy.RECORD_VERSION) {
+    if (Feature.POLICY.in(next.formatVersion)) {
       ProposalRules.check(before, next);
     }
     return next.keys.values().stream()

@@ -214,7 +214,7 @@ final class RingView {
     RingView first =
         new RingView(content, jws.payloadSha256(), Optional.empty(), version, PendingChanges.NONE);
     first.requireSigned(jws);
-    if (version >= AccessPolicy.RECORD_VERSION) {
+    if (Feature.POLICY.in(version)) {
       RingSuccession.checkFirst(first);
     }
     return first;
@@ -287,7 +287,7 @@ final class RingView {
   /** Validates a complete change text, with the number and time of the given record. */
   private RingView completed(String changes, RingRecord frame, Octets hash, int version) {
     byte[] json = changes.getBytes(StandardCharsets.US_ASCII);
-    if (version < AccessPolicy.RECORD_VERSION) {
+    if (!Feature.POLICY.in(version)) {
       RingRecord changed = Json.read("ring-record", json, RecordDelta.class).applyTo(record, frame);
       return next(new Configuration(changed, policy), hash, version);
     }

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.evidence.internal.form.CardSignature;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.quorum.ApprovalV2;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
@@ -223,7 +224,7 @@ public record SignedApproval(Jws jws, Approval approval) {
     CardSignature.require(jws, ring, signer.name());
     Quorum quorum = Quorum.of(ring, asked, device.name());
     quorum.requireEntitled(agent);
-    if (read.extension().isPresent() && ring.formatVersion() < AccessPolicy.RECORD_VERSION) {
+    if (read.extension().isPresent() && !Feature.POLICY.in(ring.formatVersion())) {
       throw new EvidenceException(
           "approval:version",
           "of " + agent.name() + " is of version 2, which needs a ring record of version 3");

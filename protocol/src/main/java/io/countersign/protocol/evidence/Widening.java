@@ -3,7 +3,7 @@ package io.countersign.protocol.evidence;
 import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.custody.CustodyEffects;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.CardRequests;
@@ -41,9 +41,9 @@ final class Widening {
   /** Returns, by key, a clause for each card that a record of version 4 newly lets request. */
   static Map<String, List<String>> requestingCards(RingView before, Configuration after) {
     List<CardRequests.Right> known =
-        before.formatVersion < Versions.PROOFS
-            ? List.of()
-            : CardRequests.rights(before.configuration());
+        Feature.CARD_REQUESTS.in(before.formatVersion)
+            ? CardRequests.rights(before.configuration())
+            : List.of();
     Map<String, List<String>> clauses = new HashMap<>();
     for (CardRequests.Right right : CardRequests.rights(after)) {
       AccessPolicy.Requester requester = right.requester();

@@ -1,11 +1,11 @@
 package io.countersign.protocol.offline;
 
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.offline.EvidenceReport.OnBehalf;
@@ -125,7 +125,7 @@ final class ApprovalCheck {
     long expires = SignedApproval.expiryOf(approval);
     long late = signedAt.getEpochSecond() - expires;
     boolean tolerated =
-        ring.formatVersion() >= AccessPolicy.RECORD_VERSION
+        Feature.POLICY.in(ring.formatVersion())
             && late > 0
             && late <= SignedRequest.CLOCK_SKEW_SECONDS;
     return tolerated ? Instant.ofEpochSecond(expires) : signedAt;

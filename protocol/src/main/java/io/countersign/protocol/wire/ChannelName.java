@@ -1,6 +1,6 @@
 package io.countersign.protocol.wire;
 
-import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.software.RunningBuild;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -31,15 +31,14 @@ final class ChannelName {
             : String.format(
                 Locale.ROOT, "%02d%013d", formatVersion, Math.floorMod(startMillis, TIME_RANGE));
     String hex = HexFormat.of().toHexDigits(random);
-    String build =
-        formatVersion < AccessPolicy.RECORD_VERSION ? hex : RunningBuild.hash() + NO_BUILD;
+    String build = Feature.NODE_REPORTS.in(formatVersion) ? RunningBuild.hash() + NO_BUILD : hex;
     return digits + "-" + build.substring(0, NO_BUILD.length()) + hex.substring(NO_BUILD.length());
   }
 
   /** Returns the start of the software hash that a name announces; empty if it announces none. */
   static String build(String name) {
     int start = name.indexOf('-') + 1;
-    if (formatVersion(name) < AccessPolicy.RECORD_VERSION
+    if (!Feature.NODE_REPORTS.in(formatVersion(name))
         || name.length() < start + NO_BUILD.length()
         || name.startsWith(NO_BUILD, start)) {
       return "";

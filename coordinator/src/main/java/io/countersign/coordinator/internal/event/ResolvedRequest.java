@@ -1,6 +1,5 @@
 package io.countersign.coordinator.internal.event;
 
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.Configuration;
@@ -407,7 +406,7 @@ public final class ResolvedRequest {
    * If that key was replaced, {@link #whyOver} ends the request.
    */
   static SignedRequest reread(String text, Ring ring) {
-    if (ring.formatVersion() >= AccessPolicy.RECORD_VERSION) {
+    if (Feature.POLICY.in(ring.formatVersion())) {
       Jws jws = JobRequests.parse(text);
       SigningRequest request = SignedRequest.again(text);
       if (JobRequests.isSignedByJob(jws) || hasFormerCard(jws, request, ring)) {

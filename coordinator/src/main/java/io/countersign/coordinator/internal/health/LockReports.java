@@ -2,10 +2,10 @@ package io.countersign.coordinator.internal.health;
 
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.internal.support.With;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -51,8 +51,7 @@ public record LockReports(Map<String, Map<String, LockState>> devices) {
     Custody custody = ring.policy().custody();
     boolean locks = custody.keys().stream().anyMatch(key -> custody.isLocked(key.name()));
     boolean unknown =
-        ring.formatVersion() >= AccessPolicy.RECORD_VERSION
-            && (recheck || !devices.containsKey(device));
+        Feature.CUSTODY.in(ring.formatVersion()) && (recheck || !devices.containsKey(device));
     if (!locks && !unknown && keys(device).isEmpty()) {
       return Optional.empty();
     }

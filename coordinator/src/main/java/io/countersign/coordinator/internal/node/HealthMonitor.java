@@ -12,9 +12,9 @@ import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.health.LogHeads;
 import io.countersign.coordinator.internal.health.ProbeTracker;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -66,8 +66,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   /** The newest format that each node reads. */
   private record Formats(Map<?, ?> versions) implements Message {
     boolean knowsSources(String node) {
-      return versions.get(node) instanceof Integer version
-          && version >= AccessPolicy.RECORD_VERSION;
+      return versions.get(node) instanceof Integer version && Feature.NODE_REPORTS.in(version);
     }
   }
 
@@ -262,7 +261,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
 
   /** In a ring of earlier records, a device or its message server may not know the question. */
   private void askSources() {
-    if (ring.formatVersion() >= AccessPolicy.RECORD_VERSION) {
+    if (Feature.NODE_REPORTS.in(ring.formatVersion())) {
       guarded().forEach(this::askSourcesOf);
     } else if (!guarded().isEmpty()) {
       channel.tell(

@@ -2,8 +2,8 @@ package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.support.With;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ final class Quorums {
     if (step.stored().isUse()) {
       return Uses.confirm(step);
     }
-    if (step.ring().formatVersion() < AccessPolicy.RECORD_VERSION) {
+    if (!Feature.POLICY.in(step.ring().formatVersion())) {
       return true;
     }
     List<RequestEvent> pruned = new ArrayList<>();

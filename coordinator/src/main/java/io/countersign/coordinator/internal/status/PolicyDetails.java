@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -20,7 +21,7 @@ public final class PolicyDetails {
 
   /** Returns true if the ring's records carry a policy. Other rings show no details. */
   public static boolean exist(Ring ring) {
-    return ring.formatVersion() >= AccessPolicy.RECORD_VERSION;
+    return Feature.POLICY.in(ring.formatVersion());
   }
 
   /** Returns the approvals that each of a key's devices needs now. */

@@ -23,7 +23,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.evidence.internal.limits.Bound;
@@ -87,7 +87,7 @@ tls-port = 5443
             Reason.LOCAL,
             "--acme is for a trial ring whose machines approve: for this ring, follow docs/sign/acme.md");
       }
-      updater.requireVersion(Versions.PROOFS, "of the ACME key");
+      updater.requireVersion(Feature.URL_AND_UPN_RULES.version(), "of the ACME key");
       for (String key : List.of(ROOT, KEY)) {
         if (updater.ring().key(key).isEmpty()) {
           ChangeResult added =

@@ -3,6 +3,7 @@ package io.countersign.client.internal;
 import io.countersign.client.ClientException;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import java.net.http.HttpRequest;
 
 /** The check that every coordinator can take over a batch or grant from the shared journal. */
@@ -20,7 +21,7 @@ final class MandateSupport {
    * @throws ClientException if one is too old
    */
   static void require(RingAccess access) throws InterruptedException {
-    if (access.ring().formatVersion() >= AccessPolicy.RECORD_VERSION) {
+    if (Feature.MANDATES.in(access.ring().formatVersion())) {
       return;
     }
     for (CoordinatorConnection connection : access.coordinators().connections()) {

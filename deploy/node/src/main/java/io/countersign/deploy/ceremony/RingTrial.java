@@ -3,7 +3,6 @@ package io.countersign.deploy.ceremony;
 import io.countersign.agent.Card;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.internal.RequestSpecs;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -11,6 +10,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import io.countersign.protocol.thresholdrsa.Capsule;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
@@ -180,7 +180,7 @@ public final class RingTrial {
             now.getEpochSecond(),
             request.request().notAfter());
     SignedApproval made =
-        ring.formatVersion() < AccessPolicy.RECORD_VERSION
+        !Feature.POLICY.in(ring.formatVersion())
             ? SignedApproval.sign(approval, card.serial(), card::sign)
             : SignedApproval.sign(
                 approval, ring.policy().kind(agent.name()), "", card.serial(), card::sign);

@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -127,7 +128,7 @@ public final class FurtherKeysReader {
             none,
             List.of(),
             before);
-    if (ring.formatVersion() >= AccessPolicy.RECORD_VERSION) {
+    if (Feature.POLICY.in(ring.formatVersion())) {
       PlanSigners.alone(plan).forEach(problems::add);
       problems.throwIfAny(heading);
     }

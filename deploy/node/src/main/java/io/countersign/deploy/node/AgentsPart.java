@@ -20,8 +20,8 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.node.internal.validator.ChallengeCheck;
 import io.countersign.deploy.node.internal.validator.SiteValidator;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.log.LogMemory;
 import io.countersign.protocol.log.NodeLog;
@@ -182,7 +182,7 @@ final class AgentsPart implements NodePart {
    */
   private static boolean isOutdated(Ring ring, String node, String name, Predicate<String> serial) {
     boolean outdated =
-        ring.formatVersion() >= AccessPolicy.RECORD_VERSION
+        Feature.POLICY.in(ring.formatVersion())
             && ring.agent(name)
                 .filter(agent -> agent.node().equals(node) && serial.test(agent.serial()))
                 .isEmpty();

@@ -44,8 +44,8 @@ import io.countersign.deploy.notify.internal.ApproverNotifier;
 import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.log.LogStore;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.RecordTaker;
@@ -331,7 +331,7 @@ final class CoordinatorPart implements NodePart {
         bind.port(),
         // A card authenticates its own connection, without a client certificate.
         () ->
-            config.tokens() || keys.ring().formatVersion() >= AccessPolicy.RECORD_VERSION
+            config.tokens() || Feature.CARD_CONNECTIONS.in(keys.ring().formatVersion())
                 ? tls.serverOfTokens()
                 : tls.server(),
         clock,

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -44,7 +45,7 @@ public record MemberCertificate(String member, Octets toBeSigned) {
    */
   public static MemberCertificate of(Ring ring, String member) {
     require(
-        ring.formatVersion() >= AccessPolicy.RECORD_VERSION,
+        Feature.POLICY.in(ring.formatVersion()),
         "the admin key issues certificates only once the ring has records of version 3: add a"
             + " member first");
     int dot = member.indexOf('.');

@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.text.Printable;
@@ -50,7 +51,7 @@ public final class LimitRule {
    * records before version 3 sign one with any time, as earlier releases do.
    */
   public static boolean checksBareTimeStamps(Ring ring) {
-    return ring.formatVersion() >= AccessPolicy.RECORD_VERSION;
+    return Feature.POLICY.in(ring.formatVersion());
   }
 
   private static void check(

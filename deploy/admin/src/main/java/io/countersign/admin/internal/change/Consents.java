@@ -5,7 +5,7 @@ import io.countersign.client.internal.PendingRequests;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.internal.ConsentVotes;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class Consents {
     for (int i = 0; i < needed.size(); i++) {
       byKey.put(
           needed.get(i).key(),
-          version < Versions.PROOFS
+          !Feature.VOTED_CONSENTS.in(version)
               ? signed.get(i)
               : OwnerConsent.proof(signed.get(i), votes(session, wishes.get(i))));
     }

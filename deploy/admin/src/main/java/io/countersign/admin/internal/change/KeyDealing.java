@@ -20,7 +20,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.access.Roster;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.wire.Wire;
@@ -239,7 +239,8 @@ public final class KeyDealing {
       String key, KeyType type, Purposes purposes, RingUpdater updater)
       throws IOException, InterruptedException {
     if (type.recordVersion(purposes) > 2) {
-      updater.requireVersion(Versions.PROOFS, "of the type or purposes of key " + key);
+      updater.requireVersion(
+          Feature.ED25519_AND_SSH.version(), "of the type or purposes of key " + key);
     }
     updater.requireVersion(
         purposes.contains(Purposes.UNWRAP) || purposes.contains(Purposes.LICENCE)

@@ -10,7 +10,6 @@ import io.countersign.deploy.client.internal.HeldState;
 import io.countersign.deploy.review.internal.Costs;
 import io.countersign.deploy.review.internal.KeyNames;
 import io.countersign.deploy.review.internal.Loss;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -39,9 +38,7 @@ public final class LossCheck {
       return Signs.NONE;
     }
     LocksView locks =
-        ring.formatVersion() < AccessPolicy.RECORD_VERSION
-            ? Signs.NONE.locks()
-            : session.api().locks();
+        Feature.POLICY.in(ring.formatVersion()) ? session.api().locks() : Signs.NONE.locks();
     return withHeldCards(Signs.of(session.api().status(), locks), ring, after);
   }
 

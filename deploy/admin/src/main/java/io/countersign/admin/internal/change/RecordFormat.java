@@ -2,7 +2,6 @@ package io.countersign.admin.internal.change;
 
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
@@ -111,7 +110,7 @@ final class RecordFormat {
   }
 
   private String whyNotVersion1(Configuration content, int version) {
-    if (version >= AccessPolicy.RECORD_VERSION) {
+    if (Feature.POLICY.in(version)) {
       return "it changes members or their rights";
     }
     return RingChange.unsigned(ring(), content.record()).input().length() > Wire.MAX_CONTENT

@@ -13,10 +13,10 @@ import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.PartyKeys;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.logon.UserFile;
 import io.countersign.service.internal.policy.ExamplePolicy;
@@ -101,7 +101,7 @@ public final class LocalService {
     }
     Attachments attachments = new Attachments(updater.session().api().connections());
     Octets content = Octets.of(text.getBytes(StandardCharsets.UTF_8));
-    if (updater.ring().formatVersion() >= AccessPolicy.RECORD_VERSION) {
+    if (Feature.POLICY.in(updater.ring().formatVersion())) {
       attachments.put(content);
     } else {
       // The coordinator takes attachments only from this record on. Should this command stop first,

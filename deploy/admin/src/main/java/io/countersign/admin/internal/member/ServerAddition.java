@@ -8,7 +8,7 @@ import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import java.io.IOException;
 import java.util.List;
 
@@ -74,7 +74,8 @@ final class ServerAddition {
           Reason.CANNOT_SUCCEED,
           "nothing was changed: the admin key could not sign until the new message servers run. Start the other devices, and add one server at a time");
     }
-    updater.requireVersion(Versions.PROOFS, "it gives an existing device a message server");
+    updater.requireVersion(
+        Feature.ADDED_SERVERS.version(), "it gives an existing device a message server");
     return devices.stream()
         .map(
             device ->

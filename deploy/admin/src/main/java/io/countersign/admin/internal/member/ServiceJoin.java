@@ -7,12 +7,12 @@ import io.countersign.admin.internal.change.KeyDealing;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.protocol.ceremony.Outcome;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.unwrap.DomainRoots;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class ServiceJoin {
       requireUpgradedNodes();
     }
     if (home.isPresent() && ring.key(key).isEmpty()) {
-      updater.requireVersion(AccessPolicy.RECORD_VERSION, "it adds a crypto service");
+      updater.requireVersion(Feature.POLICY.version(), "it adds a crypto service");
       dealing = Optional.of(KeyDealing.ofPurpose(updater, home.get(), key, Purposes.UNWRAP));
       dealt = Optional.of(dealing.get().deal(transcript -> {}));
     } else {

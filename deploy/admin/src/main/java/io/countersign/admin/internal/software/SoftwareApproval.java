@@ -4,10 +4,10 @@ import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.install.Unpacker;
 import io.countersign.deploy.guard.SoftwareHash;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Software;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public final class SoftwareApproval {
       now.current().ifPresent(current -> SoftwareChange.requireNotOlder(build, current.version()));
     }
     SoftwareChange.requireReadable(build, updater.ring());
-    updater.requireVersion(AccessPolicy.RECORD_VERSION, "it names a build");
+    updater.requireVersion(Feature.POLICY.version(), "it names a build");
     List<String> known = new ArrayList<>(keep);
     known.add(build.hash());
     known.add(SoftwareHash.ofThisProcess().hex());

@@ -5,7 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Software;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.licence.Version;
 import java.util.List;
 import java.util.stream.Stream;
@@ -114,7 +114,7 @@ public final class SoftwareChange {
         ring.keys().stream()
             .anyMatch(key -> !key.deleted() && ring.settings(key.name()).ownerConsent());
     if (build.version().matches("0\\.[12]\\..*")
-        && (ring.formatVersion() >= Versions.PROOFS
+        && (Feature.VOTED_CONSENTS.in(ring.formatVersion())
             || (consents && !ring.software().builds().contains(build)))) {
       throw new AdminException(
           Reason.REFUSED,

@@ -11,7 +11,6 @@ import io.countersign.client.ClientException;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Inbox;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
@@ -21,6 +20,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -198,7 +198,7 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
   }
 
   private List<DelegationView> listed() throws InterruptedException {
-    return ring.formatVersion() < AccessPolicy.RECORD_VERSION ? List.of() : inbox.delegations();
+    return Feature.DELEGATION.in(ring.formatVersion()) ? inbox.delegations() : List.of();
   }
 
   /** Tries the principal's nodes until one has the copy. A node that is down may be that one. */

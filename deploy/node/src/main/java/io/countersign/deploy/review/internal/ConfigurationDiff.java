@@ -2,7 +2,6 @@ package io.countersign.deploy.review.internal;
 
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.internal.form.Feature;
-import io.countersign.protocol.evidence.internal.form.Versions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -52,7 +51,7 @@ public record ConfigurationDiff(List<Change> changes) {
     List<String> effects = new ArrayList<>();
     effects.add("an administrator's card can propose a change");
     effects.add("before a removal, those who remain must show that they suffice");
-    if (from < Versions.PROOFS) {
+    if (!Feature.CONTINUITY_KEYS.in(from)) {
       effects.add("a refresh outdates stolen copies of devices");
       effects.add("a person can request in the console as any requester that is linked to them");
     }

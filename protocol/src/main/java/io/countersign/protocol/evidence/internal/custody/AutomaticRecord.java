@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +56,7 @@ public final class AutomaticRecord {
     return request.key().equals(RingRecord.SWA)
         && RequestKind.of(request) == RequestKind.ADMIN
         && NAME.matcher(request.name()).matches()
-        && ring.formatVersion() >= AccessPolicy.RECORD_VERSION
+        && Feature.CUSTODY.in(ring.formatVersion())
         && ring.party(request.requester()).filter(p -> p.role() == Role.COORDINATOR).isPresent();
   }
 

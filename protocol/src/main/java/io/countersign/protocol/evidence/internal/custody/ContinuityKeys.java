@@ -4,7 +4,7 @@ import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentityVerifier;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -47,7 +47,7 @@ public final class ContinuityKeys {
 
   /** Returns true if a ring's acknowledgements name continuity keys. */
   public static boolean areUsed(Ring ring) {
-    return ring.formatVersion() >= Versions.PROOFS;
+    return Feature.CONTINUITY_KEYS.in(ring.formatVersion());
   }
 
   /** Returns a signer that signs with both keys. */

@@ -3,11 +3,11 @@ package io.countersign.protocol.evidence.internal.delegation;
 import static io.countersign.protocol.evidence.internal.delegation.Checks.form;
 import static io.countersign.protocol.evidence.internal.delegation.Checks.require;
 
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate.Delegate;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -111,8 +111,7 @@ public record Via(String certificate, List<String> statements) {
           principal + " is a role, and acts only on the statement of one of its holders");
       return Optional.empty();
     }
-    form(
-        ring.formatVersion() >= AccessPolicy.RECORD_VERSION, "it needs a ring record of version 3");
+    form(Feature.DELEGATION.in(ring.formatVersion()), "it needs a ring record of version 3");
     Acting acting = acting(principal).orElseThrow();
     String id = certificate.isEmpty() ? "" : DelegationCertificate.verified(certificate, ring).id();
     for (String text : statements) {

@@ -2,6 +2,51 @@ package io.countersign.protocol.evidence.internal.form;
 
 /** The features of ring records, each with the first record version that has it. */
 public enum Feature {
+  /** Records have an access policy, and members can change. */
+  POLICY(3),
+
+  /** A card authenticates its own connection. */
+  CARD_CONNECTIONS(3),
+
+  /** Shares can be locked, reshared and backed up, and keys can unwrap. */
+  CUSTODY(3),
+
+  /** People act in another's name. */
+  DELEGATION(3),
+
+  /** One approval covers a batch or a grant. */
+  MANDATES(3),
+
+  /** Nodes report their build and their heartbeat sources. */
+  NODE_REPORTS(3),
+
+  /** A consent carries the devices' votes, and naming a build needs one. */
+  VOTED_CONSENTS(4),
+
+  /** A resharing outdates stolen copies of a device. */
+  CONTINUITY_KEYS(4),
+
+  /** A person's card requests as the requester that is linked to them. */
+  CARD_REQUESTS(4),
+
+  /** Keys can be of type Ed25519, or have the purpose ssh. */
+  ED25519_AND_SSH(4),
+
+  /** A key's limits can have url: and upn: rules, and so allow ACME. */
+  URL_AND_UPN_RULES(4),
+
+  /** A standby follows its device. */
+  HOT_STANDBYS(4),
+
+  /** An existing device can gain a message server. */
+  ADDED_SERVERS(4),
+
+  /** Models have security certificates, and can demand card signatures. */
+  MODEL_TERMS(4),
+
+  /** CI jobs request with their tokens. */
+  OIDC_REQUESTERS(4),
+
   /** Record 0 may have this version, and a record may move a ring to it and do nothing else. */
   DIRECT_UPGRADE(5),
 

@@ -12,7 +12,6 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.form.Feature;
-import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.internal.member.MemberCertificate;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +42,7 @@ public final class CardRequests {
     return ring.party(requester)
         .filter(
             party ->
-                ring.formatVersion() >= Versions.PROOFS
+                Feature.CARD_REQUESTS.in(ring.formatVersion())
                     && party.role() == Role.REQUESTER
                     && !party.revoked())
         .flatMap(party -> ring.policy().requester(requester))

@@ -5,7 +5,7 @@ import io.countersign.admin.internal.device.DeviceChanges;
 import io.countersign.admin.internal.device.HolderSettings;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +58,8 @@ public final class RefreshCommand implements Callable<Integer> {
     Optional<Duration> interval = every.map(DeviceChanges::interval);
     try (RingUpdater updater = change.open(options)) {
       if (upgradeRecords) {
-        updater.requireVersion(Versions.PROOFS, "--upgrade-records asks for them");
+        updater.requireVersion(
+            Feature.CONTINUITY_KEYS.version(), "--upgrade-records asks for them");
       }
       DeviceChanges changes = new DeviceChanges(updater, options.home(), HolderSettings.DEFAULT);
       return options.report(

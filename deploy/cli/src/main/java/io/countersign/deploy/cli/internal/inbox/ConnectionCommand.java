@@ -8,7 +8,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.ConnectionFile;
-import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -65,7 +65,7 @@ public final class ConnectionCommand implements Callable<Integer> {
       }
       write(file, target);
       report(file, target);
-      if (session.ring().formatVersion() < AccessPolicy.RECORD_VERSION) {
+      if (!Feature.CARD_CONNECTIONS.in(session.ring().formatVersion())) {
         Console.say(
             "the file works once the ring has its first person: see countersign member add");
       }

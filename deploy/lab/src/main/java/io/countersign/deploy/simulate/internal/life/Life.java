@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.ed25519.Sodium;
@@ -195,7 +196,8 @@ public final class Life {
    */
   public static Outcome run(long seed, @Nullable Consumer<String> reader) {
     Plan plan = Plan.of(seed);
-    boolean edwards = seed % 2 == 1 && plan.version() >= Versions.PROOFS && Sodium.isUsable();
+    boolean edwards =
+        seed % 2 == 1 && Feature.ED25519_AND_SSH.in(plan.version()) && Sodium.isUsable();
     return run(seed, plan, edwards ? KeyType.ED25519 : KeyType.RSA, reader, cast -> {});
   }
 
