@@ -3,6 +3,8 @@ package io.countersign.deploy.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.config.internal.RecordFiles;
+import io.countersign.protocol.evidence.InterimCoordinator;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -60,6 +62,33 @@ class MissedCoordinatorTest {
     storeMove(test);
     assertThat(waited().check().orElseThrow()).contains("record 1");
     assertThat(ring.sequence()).isZero();
+  }
+
+  @Test
+  void restartsOnceForAnInterimCoordinator() throws IOException {
+    MissedCoordinator missed = new MissedCoordinator(ring, records());
+    assertThat(missed.check()).isEmpty();
+    RingRecord.PartyEntry keys =
+        ring.record().parties().stream()
+            .filter(one -> !one.name().equals(TestRing.COORDINATOR))
+            .findFirst()
+            .orElseThrow();
+    RingRecord.PartyEntry entry =
+        new RingRecord.PartyEntry(
+            TestRing.COORDINATOR,
+            "coordinator",
+            "127.0.0.1:19",
+            keys.identity(),
+            keys.agreement(),
+            keys.tls(),
+            "",
+            false);
+    new RecordFiles(records().file(0)).keep(InterimCoordinator.of(ring, entry));
+
+    assertThat(missed.check().orElseThrow()).contains("interim coordinator");
+
+    records().obey(ring);
+    assertThat(new MissedCoordinator(ring, records()).check()).isEmpty();
   }
 
   @Test
