@@ -91,7 +91,7 @@ rebuild_coordinator() {
   for site in ams par; do says 0 accept $site node install team.welcome --interim-coordinator fra-coordinator.rebuild --words "$words"; done
   says 4 'no record here' fra node rebuild team.welcome
   says 4 accepted ada node replace fra-coordinator.rebuild --words "$words" --yes --wait 0
-  says 0 interim ada status
+  on ada status | has_line interim || fail "status does not name the interim coordinator"
   approve team.connection
   until_true 90 is_installed fra
 }
@@ -107,6 +107,7 @@ create
 
 lose fra fra fra-pulse fra-coordinator
 rm -r fra
+says 2 'node rebuild team.welcome --lost fra-coordinator' ada status
 rebuild_coordinator
 start fra fra2 fra2-pulse
 signs after-the-site

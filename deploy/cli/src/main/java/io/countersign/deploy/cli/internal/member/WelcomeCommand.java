@@ -39,6 +39,7 @@ public final class WelcomeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    options.defaultToOnlyRing();
     WelcomeFile file = JoinOptions.output(output, options.ring(), List.of(), options);
     try (Session session = who.openUncached(options)) {
       // The coordinator may be unreachable just because it lacks this file.
