@@ -94,14 +94,22 @@ public final class Rebuilding {
     }
     steps.add(rebuild(ring, node, options));
     for (String service : among(ring, Role.SERVICE, lost)) {
-      steps.add(
-          Cures.at(
-              ring,
-              service,
-              Step.run("service", "unseal", "--node", service)
-                  .approvedBy("the approvers of its unwrap key")));
+      // Unsealing needs its new certificate, which only its host has.
+      steps.add(Cures.at(ring, service, Step.run("doctor")));
     }
     return steps;
+  }
+
+  /** Returns the step that has a record list an interim coordinator. */
+  static Step listing(Ring ring, String interim) {
+    String address = ring.party(interim).orElseThrow().address();
+    boolean rebuilt =
+        Cures.isInstalled(ring, interim)
+            && ring.record().parties().stream().anyMatch(one -> one.address().equals(address));
+    return (rebuilt
+            ? Step.run("node", "replace", interim + ".rebuild", "--words", "WORDS")
+            : Step.run("node", "replace", interim + ".join", "--force"))
+        .administered();
   }
 
   private static List<String> among(Ring ring, Role role, List<String> nodes) {

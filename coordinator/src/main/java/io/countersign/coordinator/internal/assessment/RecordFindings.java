@@ -112,7 +112,7 @@ final class RecordFindings {
                     "coordinator " + name,
                     State.NEEDS_STEP,
                     "is an interim coordinator, so resharings wait and evidence may not verify",
-                    Step.run("node", "replace", name + ".join", "--force").administered(),
+                    Rebuilding.listing(ring, name),
                     Step.run("member", "revoke", "NAME")
                         .administered()
                         .onlyIf("another coordinator is lost too")));
